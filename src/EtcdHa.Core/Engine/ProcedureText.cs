@@ -17,6 +17,8 @@ internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
 /// </summary>
 internal static class ProcedureText
 {
+    public const string NothingChanged = "Nothing was changed.";
+
     private const string Indent = "      ";
 
     /// <summary>
@@ -38,13 +40,18 @@ internal static class ProcedureText
     /// how to continue.
     /// </summary>
     public static string Failure(EtcdOperation operation)
-        => string.Join('\n', operation.Errors.Select(error => error.Message).Append(operation.Outcome switch
+        => string.Join('\n', operation.Errors.Select(WithoutOutcome).Append(operation.Outcome switch
         {
-            EtcdRunOutcome.Refused => "Nothing was changed.",
+            EtcdRunOutcome.Refused => NothingChanged,
             EtcdRunOutcome.Failed => $"{Progress(operation.Phases)} {State(operation.Quorum)} "
                 + "Fix the cause, then run the same command again to resume.",
             _ => "All other changes were made.",
         }));
+
+    // Many error messages end by saying that nothing was changed. Only the operation knows whether that is true, because the same check
+    // can fail before the first change or after it. The last line of the failure message therefore states the outcome instead.
+    private static string WithoutOutcome(EtcdOperationError error)
+        => error.Message.Replace(" " + NothingChanged, "", StringComparison.Ordinal);
 
     private static string WithHost(EtcdMember member, ClusterContext context)
     {

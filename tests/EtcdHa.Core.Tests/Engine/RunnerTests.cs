@@ -181,6 +181,19 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(["observe"], _calls);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task A_failure_says_that_nothing_was_changed_once_and_only_if_that_is_true(bool isPrecondition, int expected)
+    {
+        PhaseStep fail = Fail(EtcdError.QuorumRecoverable);
+        Phase failing = isPrecondition ? Changing("b") with { Preconditions = [fail] } : Changing("b") with { Apply = fail };
+
+        string message = ProcedureText.Failure(await RunAsync(_ => [Changing("a"), failing]));
+
+        Assert.Equal(expected, message.Split(ProcedureText.NothingChanged).Length - 1);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static PhaseStep Fail(EtcdError error) => _ => throw new EtcdClusterException(error, "infra0");
