@@ -37,7 +37,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
         return Numbered(
         [
             .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
-            .. NewestFirst([.. survivors, .. files[EtcdRecoveryMethod.RestoreFromSnapshot]]),
+            .. NewestFirst([.. survivors, .. files[EtcdRecoveryMethod.RestoreFromSnapshot]]).Select(o => WithLostHosts(o, targets)),
             .. targets.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Unusable),
             .. files[EtcdRecoveryMethod.None],
         ]);
@@ -45,6 +45,24 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private static EtcdRecoveryOption[] Numbered(EtcdRecoveryOption[] options)
         => [.. options.Select((option, index) => option.Method == EtcdRecoveryMethod.None ? option : option with { Number = index + 1 })];
+
+    // Adds to a restore option what the unreachable hosts require. A restore can leave out fewer than half of the members.
+    private static EtcdRecoveryOption WithLostHosts(EtcdRecoveryOption restore, MemberData[] targets)
+    {
+        string[] lost = [.. targets.Where(s => s.IsUnreachable).Select(s => s.Member.Name)];
+        string names = string.Join(", ", lost);
+        return lost.Length == 0 ? restore
+            : lost.Length < targets.Length - lost.Length ? restore with
+            {
+                Description = $"{restore.Description} This leaves out {names}. Use it only if their hosts are gone permanently.",
+                Command = $"{restore.Command} -LostMember {names}",
+            }
+            : restore with
+            {
+                Description = $"{restore.Description} Before you run the command, set up new hosts for {names}, "
+                    + "and put their addresses in the topology.",
+            };
+    }
 
     private EtcdRecoveryOption[] WithQuorum(MemberData target)
         => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
@@ -80,7 +98,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
     }
 
     private string Restore(string source)
-        => CommandText.For(context.Topology, "Restore-EtcdCluster", $"{source} -ClusterName '{context.Topology}'");
+        => CommandText.For(context.Topology, "Restore-EtcdCluster", $"{source} -ClusterName {CommandText.Quote(context.Topology.ToString())}");
 
     private EtcdRecoveryOption Start(IReadOnlyList<MemberData> targets) => new()
     {

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Features.Maintenance;
 
@@ -46,5 +47,29 @@ public sealed class RecoveryOptionsTests
                 return await SnapshotDownload.SaveAsync(health, topology, member, Path.Combine(cluster.StagingPath, name), null, Token);
             }
         });
+    }
+
+    [Theory]
+    [InlineData("infra2", true)]
+    [InlineData("infra1, infra2", false)]
+    public async Task A_restore_option_names_the_unreachable_hosts_and_leaves_out_only_a_minority(string unreachable, bool isLeftOut)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        await using var hosts = new ClusterHosts(cluster.Ssh, member => unreachable.Contains(member.Name, StringComparison.Ordinal)
+            ? throw new EtcdSshException(EtcdError.SshHostUnreachable, member.Address, "", "", "")
+            : new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
+        var snapshot = new EtcdSnapshot
+        {
+            Path = "/backup.db",
+            Length = 1,
+            Sha256 = "",
+            Members = [.. cluster.Topology.Members.Select(m => new EtcdSnapshotMember("1", m.Name) { PeerUrls = [$"https://{m.Address}:2380"] })],
+        };
+        var options = new RecoveryOptions(cluster.Context(hosts, new FakeHealth { Answers = _ => false }));
+
+        EtcdRecoveryOption restore = Assert.Single(await options.FindAsync([snapshot], Token), o => o.Method == EtcdRecoveryMethod.RestoreFromSnapshot);
+
+        Wording.Mentions(restore.Description, unreachable);
+        Assert.Equal(isLeftOut, restore.Command.Contains("-LostMember " + unreachable, StringComparison.Ordinal));
     }
 }
