@@ -5,6 +5,7 @@ using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -173,6 +174,10 @@ internal sealed class ClusterInstaller
     public Task TakeFirstBackupAsync(CancellationToken cancellationToken)
         => new BackupSchedule(_context.With(_run.Topology)).TakeFirstBackupAsync(_isVerified ? Installed : [], cancellationToken);
 
+    // Checks whether a member works apart from the NOSPACE alarm. Waiting does not clear that alarm, and raising the quota takes an
+    // installation while the alarm is still active.
+    private static bool IsOnlyFull(EtcdEndpointHealth row) => row is { HasQuorum: true, Alarms: ["NOSPACE"] };
+
     private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
 
     // Marks the installation as finished in each host's journal. This includes hosts that needed no changes, because an interrupted earlier
@@ -225,6 +230,12 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
+        if (rows.Any(IsOnlyFull))
+        {
+            _context.Events.Warning("The cluster rejects writes, because the NOSPACE alarm is active. Free space or raise the quota, "
+                + $"then run: {CommandText.For(topology, "Clear-EtcdAlarm")}");
+        }
+
         // To explain why a member is unhealthy, EtcdHa quotes crash messages from etcd's log. Normally, only crashes that happened after
         // this installation started are quoted. With -WhatIf, the installation has changed nothing, so older crashes are still relevant and
         // are quoted too.
@@ -232,7 +243,7 @@ internal sealed class ClusterInstaller
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));
 
-        bool IsEnough(EtcdEndpointHealth row) => row.Healthy || !Installed.Any(m => m.Name == row.Member!.Name);
+        bool IsEnough(EtcdEndpointHealth row) => row.Healthy || IsOnlyFull(row) || !Installed.Any(m => m.Name == row.Member!.Name);
 
         async Task ReportAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
         {

@@ -39,7 +39,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             staged = request.Topology.CaKeyHost is null ? staged : InspectStaging(request, now);
         }
 
-        List<string> warnings = [.. staged.Warnings, .. EtcdAdvisories.Of(request.Topology)];
+        List<string> warnings = [.. staged.Warnings];
         var changes = new Dictionary<MemberFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
         foreach (MemberFacts facts in allFacts)
         {

@@ -31,6 +31,11 @@ internal static class PlanText
             text.Append("warning: ").Append(warning).Append("\n\n");
         }
 
+        foreach (string advisory in EtcdAdvisories.Of(plan.Topology))
+        {
+            text.Append("advisory: ").Append(advisory).Append("\n\n");
+        }
+
         return text.Append(plan.Summary).ToString();
     }
 

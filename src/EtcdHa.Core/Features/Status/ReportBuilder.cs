@@ -24,7 +24,7 @@ internal static class ReportBuilder
             Run = material.Run is null ? null : new(material.Run),
             Certificates = [.. material.Hosts.SelectMany(h => h.Certificates)],
             Files = [.. material.Hosts.SelectMany(h => h.Files)],
-            Advisories = [.. Versions(material).SelectMany(EtcdAdvisories.AllOf)],
+            Advisories = [.. Versions(material).SelectMany(EtcdAdvisories.Of)],
             Backups = new(material.BackupSchedule, material.Backups.Where(b => b.ClusterId is { } id && id == ClusterId(material))),
             ControlPlane = [.. material.ControlPlane.Select(host => new ReportControlPlaneHost(host))],
 

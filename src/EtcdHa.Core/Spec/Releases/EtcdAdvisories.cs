@@ -30,35 +30,22 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. kubeadm's default
-    // etcd versions are affected too. To avoid a warning for every new topology, this vulnerability is not in the main list of etcd
-    // defects.
+    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
-    /// <summary>
-    /// Returns warnings about the known defects of an etcd version. They are shown when a cluster is created with that version.
-    /// </summary>
-    public static IEnumerable<string> Of(Version etcd)
-        => All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}");
+    /// <summary>The oldest patch release without known problems for each etcd minor version, sorted from newest to oldest.</summary>
+    public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
 
-    /// <summary>
-    /// Returns warnings about the known defects of the topology's etcd version. The list is empty if the etcd image tag contains no
-    /// version.
-    /// </summary>
+    /// <summary>Returns the advisories for the topology's etcd version; none if the etcd image tag contains no version.</summary>
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
 
-    /// <summary>
-    /// The recommended etcd versions, newest first. For each etcd minor version, the list contains the first patch release that has no
-    /// known defects.
-    /// </summary>
-    public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
-
-    /// <summary>
-    /// Returns warnings about all known defects of an etcd version, including a denial-of-service vulnerability in TLS handshakes.
-    /// </summary>
-    public static IEnumerable<string> AllOf(Version etcd) => Of(etcd).Concat(
-        WithoutHandshakeLimit.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} allows a denial of service: anyone "
-            + $"who can reach its ports can keep TLS handshakes open indefinitely. Use {a.Before} or newer (GHSA-6vch-q96h-7gc3)."));
+    /// <summary>Returns the advisories for an etcd version.</summary>
+    public static IEnumerable<string> Of(Version etcd) =>
+    [
+        .. All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}"),
+        .. WithoutHandshakeLimit.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} allows a denial of service: "
+            + $"anyone who can reach its ports can keep TLS handshakes open indefinitely. Use {a.Before} or newer (GHSA-6vch-q96h-7gc3)."),
+    ];
 }

@@ -15,6 +15,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 public sealed class ClusterInstallerTests
 {
     private readonly List<EtcdHaException> _errors = [];
+    private readonly List<string> _warnings = [];
 
     [Fact]
     public async Task The_first_build_records_the_cluster_ID_and_keeps_the_state_new_until_bootstrap_is_disabled()
@@ -74,6 +75,31 @@ public sealed class ClusterInstallerTests
         Assert.All([run.Reason, _errors[0].Message], text => Assert.Contains("invalid database", text, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("NOSPACE", EtcdRunOutcome.Completed)]
+    [InlineData("CORRUPT", EtcdRunOutcome.Partial)]
+    public async Task A_full_database_does_not_fail_the_installation_that_raises_its_quota(string alarm, EtcdRunOutcome expected)
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+
+        EtcdRun run = await InstallAsync(cluster, new FakeHealth { Says = row => row with { Healthy = false, Alarms = [alarm] } });
+
+        Assert.Equal(expected, run.Outcome);
+        Assert.Equal(alarm == "NOSPACE", _warnings.Any(warning => warning.Contains("Clear-EtcdAlarm", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Advisories_are_in_the_plan_and_are_not_repeated_as_warnings()
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+        cluster.Topology = cluster.Topology with { ImageTag = "3.5.16-0" };
+
+        EtcdRun run = await InstallAsync(cluster, new FakeHealth());
+
+        Wording.Mentions(PlanText.Of(run.Plan), "etcd-io/etcd#18799", "GHSA-6vch-q96h-7gc3");
+        Assert.DoesNotContain(_warnings, warning => warning.Contains("etcd-io/etcd#", StringComparison.Ordinal));
+    }
+
     private static async Task<TestCluster> CreateAsync(int members)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
@@ -88,7 +114,7 @@ public sealed class ClusterInstallerTests
         ClusterContext context = cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000002"), Settings = settings };
         context.BeginChanges();
         EtcdRun? run = await InstallPhase.RunAsync(
-            context.With(context.Events with { Failed = error => _errors.Add((EtcdHaException)error) }), cluster.Request(), new(), TestContext.Current.CancellationToken);
+            context.With(context.Events with { Failed = error => _errors.Add((EtcdHaException)error), Warning = _warnings.Add }), cluster.Request(), new(), TestContext.Current.CancellationToken);
         Assert.Empty(cluster.Failures);
         return run!;
     }

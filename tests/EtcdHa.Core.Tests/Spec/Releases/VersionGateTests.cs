@@ -122,8 +122,8 @@ public sealed class VersionGateTests
         Wording.Approve(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
 
     [Theory]
-    [InlineData("v1.36.3", null)]
-    [InlineData("v1.33.13", "3.5.26-0")]
+    [InlineData("v1.36.3", "3.6.14-0")]
+    [InlineData("v1.33.13", "3.5.33-0")]
     [InlineData("v1.21.14", "3.4.38-0")]
     public void An_etcd_without_advisory_is_no_warning(string version, string? tag) =>
         Assert.Empty(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
