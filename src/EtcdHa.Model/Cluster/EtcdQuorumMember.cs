@@ -15,6 +15,12 @@ public sealed record EtcdQuorumMember : ICompactJson
     /// <summary>The member's peer URLs.</summary>
     public IReadOnlyList<string> PeerUrls { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
+    /// <summary>Whether the member has started at least once. Until then, etcd's member list has no name for the member.</summary>
+    public bool HasStarted => Name != Id;
+
+    /// <summary>The name to show. For a member that has never started, this is its name in the topology, if it has one.</summary>
+    public string DisplayName => HasStarted ? Name : Member?.Name ?? Name;
+
     /// <summary>Whether the member is a learner.</summary>
     public bool IsLearner { get; init; }
 
@@ -31,5 +37,5 @@ public sealed record EtcdQuorumMember : ICompactJson
     public EtcdEndpointHealth? Health { get; init; }
 
     /// <summary>Returns the member name and its health.</summary>
-    public override string ToString() => $"{Name}: {ServingState}";
+    public override string ToString() => $"{DisplayName}: {ServingState}";
 }

@@ -96,7 +96,7 @@ internal sealed class ClusterObserver(
         IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders) =>
     [
         .. isListKnown ? [] : (string[])["no member returned the member list; the topology's members are shown instead"],
-        .. members.Where(m => !ClusterView.IsHealthy(m)).Select(m => $"{m.Name}: {m.Reason}"),
+        .. members.Where(m => !ClusterView.IsHealthy(m)).Select(m => $"{m.DisplayName}: {m.Reason}"),
         .. members.Where(m => m.Member is null).Select(m => $"{m.Name} is a cluster member but is not in the topology"),
         .. leaders.Length < 2 ? [] : (string[])["the members do not agree on the leader and the Raft term"],
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),

@@ -107,16 +107,12 @@ internal static class MemberStatuses
             : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Healthy
             : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
-            : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
+            : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
             : data is EtcdDataOwner.None or EtcdDataOwner.AnotherCluster || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
                 || DataLossMessages.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
             : host.Stopped is not null ? EtcdMemberState.Stopped
             : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
-
-    // Checks whether a member has never started. Until its first start, a member has no name in etcd's member list, and EtcdHa uses its ID
-    // as its name.
-    private static bool HasNeverStarted(EtcdQuorumMember entry) => entry.Name == entry.Id;
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)
     {
@@ -129,7 +125,7 @@ internal static class MemberStatuses
         {
             EtcdMemberState.Removed => "the member was removed from the cluster, but its data is still on the host",
             EtcdMemberState.NotAdded => "the member is not in the cluster's member list",
-            EtcdMemberState.NotInTopology when HasNeverStarted(entry!) => "the member was added but has never started",
+            EtcdMemberState.NotInTopology when !entry!.HasStarted => "the member was added but has never started",
             EtcdMemberState.NotInTopology => $"the cluster lists the member at {string.Join(", ", entry!.PeerUrls)}",
             EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "the member's data is missing",
             EtcdMemberState.DataLost when log.Length == 0 => host!.Data.Text,

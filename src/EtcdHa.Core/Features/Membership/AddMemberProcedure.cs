@@ -75,7 +75,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         bool isListed = list.Find(added) is not null;
         return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), list.Cluster.Members.Count)
         {
-            IsResumed = (list.Find(added) is { } listed && listed.Name != listed.Id)
+            IsResumed = list.Find(added) is { HasStarted: true }
                 || (isListed && await joining.IsRecordedAsync(FinishCommand(added), cancellationToken)),
         };
     }

@@ -152,7 +152,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     {
         // A learner that never started has no name in etcd's member list, so its ID is used as its name.
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-        if (view.Find(Member) is { IsLearner: true, Id: { } id } added && added.Name == id)
+        if (view.Find(Member) is { IsLearner: true, HasStarted: false, Id: { } id })
         {
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);

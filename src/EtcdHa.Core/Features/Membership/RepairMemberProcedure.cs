@@ -103,7 +103,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         MemberList list = await MemberList.ReadAsync(Context, member, repaired, cancellationToken);
         EtcdTopology desired = repaired == member ? list.Current : list.With(member, repaired);
         (EtcdQuorumMember? old, EtcdQuorumMember? there) = (list.Find(member), list.Find(repaired));
-        if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.Name != there.Id)))
+        if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.HasStarted)))
         {
             throw list.Differs($"{there.Name} is at {repaired.Address}");
         }

@@ -31,7 +31,7 @@ internal static class ClusterStatus
         ];
         string[] versions = [.. health.Select(h => h.Version).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
         string[] alarms = [.. health.SelectMany(h => h.Alarms).Distinct()];
-        string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
+        string[] pending = [.. quorum.Members.Where(m => m.IsLearner || !m.HasStarted).Select(m => m.DisplayName)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
         // Compute the Raft lag: the number of Raft entries that the slowest member has not applied yet. Use zero if the result is negative.
@@ -48,7 +48,7 @@ internal static class ClusterStatus
                 .Select(m => $"{m.Name} is in the topology but is not a member of the cluster"),
             .. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving && !IsComplete(m.Health))
                 .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "reports no status")}"),
-            .. If(pending.Length > 0, $"not promoted to voter yet: {string.Join(", ", pending)}"),
+            .. If(pending.Length > 0, $"not finished joining the cluster: {string.Join(", ", pending)}"),
             .. If(
                 versions.DistinctBy(EtcdImage.MinorOf).Count() > 1,
                 $"the members run different minor versions: {string.Join(" and ", versions)}"),
@@ -67,7 +67,7 @@ internal static class ClusterStatus
             State = state,
             Quorum = quorum,
             Versions = versions,
-            Advisories = [.. versions.Select(EtcdImage.VersionOf).OfType<Version>().SelectMany(EtcdAdvisories.AllOf)],
+            Advisories = [.. versions.Select(EtcdImage.VersionOf).OfType<Version>().SelectMany(EtcdAdvisories.Of)],
             DbSize = fullest?.Size,
             DbSizeQuota = fullest?.Quota,
             Lag = lag,

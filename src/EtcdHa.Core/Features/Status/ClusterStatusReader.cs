@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -110,7 +111,7 @@ internal sealed class ClusterStatusReader(
             quorum = ClusterStatus.Nothing(
                 topology,
                 $"another cluster answers at the members' addresses; its ID is {quorum.ClusterId} (see Test-EtcdClusterHealth); "
-                + $"if you intend to manage that cluster, set 'clusterId: {quorum.ClusterId}' in the topology");
+                + $"if the cluster was restored from another workstation, run: {CommandText.Refresh(topology, stagingPath)}");
         }
 
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);

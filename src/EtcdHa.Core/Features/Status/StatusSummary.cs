@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
@@ -27,11 +28,12 @@ internal static class StatusSummary
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [
-        .. quorum.Members.OrderBy(m => m.Name, StringComparer.Ordinal).Select(m => (string[])
+        .. quorum.Members.OrderBy(m => m.DisplayName, StringComparer.Ordinal).Select(m => (string[])
         [
-            m.Name,
+            m.DisplayName,
             m.Member?.Address ?? string.Join(", ", m.PeerUrls),
             m.ServingState == EtcdServingState.Serving ? "healthy"
+                : !m.HasStarted ? "never started"
                 : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
                 : m.Health is null ? "unknown" : "unreachable",
             m.IsLearner ? "learner" : m.Health?.Role ?? "",
@@ -41,7 +43,7 @@ internal static class StatusSummary
             .Select(m => (string[])[m.Name, m.Address, "not a member", "", ""]),
     ];
 
-    private static bool Answers(EtcdQuorumMember member) => member.Health?.MemberId is not null;
+    private static bool Answers(EtcdQuorumMember member) => member is { HasStarted: true, Health.MemberId: not null };
 
     private static IEnumerable<string[]> Facts(EtcdClusterStatus cluster)
     {
@@ -80,15 +82,36 @@ internal static class StatusSummary
             yield break;
         }
 
+        if (cluster.StagingPath is { } staging && DiffersFromTopology(cluster.Quorum))
+        {
+            yield return (
+                "If the members were changed from another workstation, update the topology and the staging folder:",
+                CommandText.Refresh(cluster.Topology, staging));
+        }
+
         foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.ServingState != EtcdServingState.Serving))
         {
-            yield return ($"Find out why {member.Name} is not healthy:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
+            yield return member is { HasStarted: false, Member: { } added }
+                ? ($"If the host of {added} is ready, finish adding the member:",
+                    CommandText.For(cluster.Topology, "Repair-EtcdMember", $"-Member {added}"))
+                : ($"Find out why {member.DisplayName} is not healthy:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
             if (member.Member is { Name: var name } && !Answers(member))
             {
                 yield return (
                     $"If the host of {name} is gone permanently, replace it:",
                     CommandText.For(cluster.Topology, "Repair-EtcdMember", $"-Member {name} -Address <new host>"));
             }
+        }
+
+        if (cluster.Versions.Select(EtcdImage.VersionOf).OfType<Version>().Distinct().ToArray() is { Length: > 1 } versions)
+        {
+            bool isDowngrade = cluster.Quorum.Members.Any(m => m.Health?.DowngradeTarget is not null);
+            yield return (
+                $"The members run different etcd versions. To finish the {(isDowngrade ? "downgrade" : "upgrade")}:",
+                CommandText.For(
+                    cluster.Topology, "Update-EtcdCluster",
+                    isDowngrade ? $"-EtcdVersion {versions.Min()} -Downgrade" : $"-EtcdVersion {versions.Max()}"));
+            yield return ("To roll back instead:", CommandText.For(cluster.Topology, "Update-EtcdCluster", "-Undo"));
         }
 
         if (cluster.Alarms.Count > 0)
@@ -101,6 +124,10 @@ internal static class StatusSummary
             yield return ("List the certificates and their expiry dates:", CommandText.For(cluster.Topology, "Get-EtcdCertificate"));
         }
     }
+
+    private static bool DiffersFromTopology(EtcdQuorum quorum) => quorum.Members.Count != quorum.Topology.Members.Count
+        || quorum.Members.Any(m => m.Member?.Name != m.DisplayName
+            || (m.PeerUrls.Count > 0 && !m.PeerUrls.Contains(m.Member.PeerUrl(quorum.Topology))));
 
     private static string[] Section(string? heading, IEnumerable<string> content)
         => content.ToArray() is not { Length: > 0 } lines ? [] : heading is null ? ["", .. lines] : ["", heading, .. lines];

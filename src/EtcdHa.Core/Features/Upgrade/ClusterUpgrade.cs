@@ -189,7 +189,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
                 .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
-                .Select(m => $"{m.Name}: {m.Reason}"),
+                .Select(m => $"{m.DisplayName}: {m.Reason}"),
         ];
         string[] problems =
         [
@@ -225,7 +225,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : Row(
                 EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
-        string[] advisories = [.. EtcdAdvisories.AllOf(version)];
+        string[] advisories = [.. EtcdAdvisories.Of(version)];
         yield return advisories.Length == 0 ? Row(EtcdUpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
             : Row(EtcdUpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
         if (version > _oldest)

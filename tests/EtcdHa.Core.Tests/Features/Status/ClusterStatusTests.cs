@@ -162,8 +162,40 @@ public sealed class ClusterStatusTests
         Assert.Equal(expected, ClusterStatus.Of(quorum, null, [], Now, new() { Topology = quorum.Topology, Time = Now, Hosts = hosts }).State);
     }
 
+    [Fact]
+    public void A_member_that_has_never_started_is_shown_by_its_name_with_the_command_that_adds_it()
+    {
+        string summary = Summary(last => last with { Name = "9f3c", Id = "9f3c", ServingState = EtcdServingState.NotServing });
+
+        Assert.DoesNotContain("9f3c", summary, StringComparison.Ordinal);
+        Wording.Mentions(summary, "Repair-EtcdMember -Member infra2\n", "Repair-EtcdMember -Member infra2 -Address");
+    }
+
+    [Theory]
+    [InlineData("3.5.16", null, "Update-EtcdCluster -EtcdVersion 3.5.33\n")]
+    [InlineData("3.5.9", null, "Update-EtcdCluster -EtcdVersion 3.5.33\n")]
+    [InlineData("3.6.14", "3.5.0", "Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade\n")]
+    public void An_unfinished_version_change_names_the_commands_that_finish_and_undo_it(string held, string? downgradeTarget, string finish)
+        => Wording.Mentions(
+            Summary(last => last with { Health = Health with { Version = held, DowngradeTarget = downgradeTarget } }),
+            finish, "Update-EtcdCluster -Undo");
+
+    [Fact]
+    public void A_topology_that_differs_from_the_member_list_names_the_refresh()
+    {
+        Wording.Mentions(Summary(last => last with { Member = null }), "Import-EtcdCluster -Refresh");
+        Assert.DoesNotContain("-Etcd", Summary(last => last), StringComparison.Ordinal);
+    }
+
     internal static EtcdClusterStatus Status(string members, string? name = null)
         => ClusterStatus.Of(Quorum(members, name), members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null, [], Now);
+
+    private static string Summary(Func<EtcdQuorumMember, EtcdQuorumMember> changeLast)
+    {
+        EtcdQuorum quorum = Quorum("SSS");
+        quorum = quorum with { Members = [.. quorum.Members.Take(2), changeLast(quorum.Members[2])] };
+        return string.Join('\n', StatusSummary.Of(ClusterStatus.Of(quorum, null, [], Now) with { StagingPath = "/staging" }));
+    }
 
     private static EtcdQuorum Quorum(string members, string? name = null)
     {
