@@ -44,15 +44,20 @@ internal static class StagedMember
     /// them. The CA certificate must be valid as a CA. The client certificate must be valid, be signed by that CA, allow client
     /// authentication, and match the private key.
     /// </summary>
+    /// <param name="keyFromHost">The private key in PEM format, if it exists only on the member's host.</param>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the private keys were
     /// removed from the staging folder.</exception>
     /// <exception cref="EtcdCertificateException"><c>ClientFilesInvalid</c>: etcd or the API server would reject the files.</exception>
-    public static StagedClient ReadClient(string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
+    public static StagedClient ReadClient(
+        string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now, byte[]? keyFromHost = null)
     {
         var folder = new StagingFolder(stagingPath);
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
-        IReadOnlyList<StagedFile> files = ReadFiles(
-            folder, member, [KubeadmCertificates.CaCertificateFile, profile.CertificateFile, profile.KeyFile]);
+        IReadOnlyList<StagedFile> files =
+        [
+            .. ReadFiles(folder, member, [KubeadmCertificates.CaCertificateFile, profile.CertificateFile]),
+            keyFromHost is null ? ReadFiles(folder, member, [profile.KeyFile])[0] : new(profile.KeyFile, keyFromHost),
+        ];
         string ca = Encoding.UTF8.GetString(files[0].Content.Span);
         string certificate = Encoding.UTF8.GetString(files[1].Content.Span);
         CertificateKey key = CertificateKey.FromPem(files[2].Content.Span);

@@ -1,9 +1,12 @@
+using System.Security.Cryptography;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -20,6 +23,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 {
     private readonly object _recording = new();
 
+    private byte[]? _keyFromHost;
+
     /// <summary>
     /// Whether to overwrite the etcd CA certificate on a control plane host if it differs from the CA certificate in the staging folder.
     /// </summary>
@@ -35,7 +40,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         [
             new("copy-client-files", "Copy the missing or changed etcd client certificate files to the control plane hosts")
             {
-                Preconditions = Context.Settings.IsDryRun ? [] : [token => Task.Run(Read, token)],
+                Preconditions = Context.Settings.IsDryRun ? [] : [RequireValidFilesAsync],
                 Pending =
                 [
                     .. Change.OnHosts(
@@ -49,6 +54,29 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         {
             LocksOnDemand = true,
         });
+    }
+
+    protected override ValueTask CloseAsync()
+    {
+        CryptographicOperations.ZeroMemory(_keyFromHost);
+        return ValueTask.CompletedTask;
+    }
+
+    // After Import-EtcdCluster or Remove-EtcdStaging, the private key exists only on the member's host. The key is then read from that
+    // host and kept only in memory.
+    private async Task RequireValidFilesAsync(CancellationToken cancellationToken)
+    {
+        if (_keyFromHost is null && Topology.ClusterId is not null && Context.Staging.KeysWereRemoved(member))
+        {
+            string path = UnixPath.Join(Topology.CertificatesDirectory, $"{KubeadmCertificates.ApiServerClientName}.key");
+            HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
+            RemoteOutput answer = await session.RunAsync(
+                "read the API server's client key", $"cat {PosixShell.Quote(path)}\n", TimeSpan.FromSeconds(30), cancellationToken,
+                repeatable: true);
+            _keyFromHost = answer.ExitCode == 0 ? answer.Output.ToArray() : null;
+        }
+
+        _ = Read();
     }
 
     private async Task CopyAsync((EtcdSshTarget Host, ResolvedSshTarget Target)[] hosts, CancellationToken cancellationToken)
@@ -103,5 +131,5 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 
     // Reads the client certificate and key from the staging folder. They are read again for each host, so that the private key does not
     // stay in memory.
-    private StagedClient Read() => StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow());
+    private StagedClient Read() => StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow(), _keyFromHost);
 }

@@ -27,11 +27,7 @@ internal static partial class TopologyRules
             throw new EtcdTopologyException(EtcdError.TopologyHasNoMembers);
         }
 
-        if (topology.Name is { } name && (name.Trim() != name || name.Length == 0 || name.Any(char.IsControl)))
-        {
-            throw new EtcdTopologyException(EtcdError.TopologyNameInvalid, name);
-        }
-
+        RequireValidName(topology.Name);
         EtcdTopology canonical = SettingsRules.Canonical(topology with
         {
             Members = [.. topology.Members.Select(ValidateMember)],
@@ -47,6 +43,16 @@ internal static partial class TopologyRules
         CheckToken(canonical, warnings);
         WarnAboutSize(canonical.Members.Count, warnings);
         return new(canonical, warnings);
+    }
+
+    /// <summary>Checks the name of a cluster. Null is valid, because the name is optional.</summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyNameInvalid</c>.</exception>
+    public static void RequireValidName(string? name)
+    {
+        if (name is not null && (name.Trim() != name || name.Length == 0 || name.Any(char.IsControl)))
+        {
+            throw new EtcdTopologyException(EtcdError.TopologyNameInvalid, name);
+        }
     }
 
     /// <summary>

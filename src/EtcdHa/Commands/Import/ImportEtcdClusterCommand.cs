@@ -108,6 +108,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
+    /// <summary>The name of the cluster in tables and reports. The default is the list of member names.</summary>
+    [Parameter(ParameterSetName = OfHost), ValidateNotNullOrEmpty]
+    public string? Name { get; set; }
+
     /// <summary>Also copies the CA's private key from the host that has it.</summary>
     [Parameter]
     public SwitchParameter IncludeCaKey { get; set; }
@@ -140,6 +144,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         this.Require(SshTarget ?? (object)Topology, () =>
         {
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
+            TopologyRules.RequireValidName(Name);
             if (Refresh)
             {
                 TopologyRules.Validate(Topology!);
@@ -184,6 +189,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         try
         {
             EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, _staging);
+            topology = topology with { Name = Name ?? topology.Name };
             string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
             if (!await pipeline.ShouldProcessAsync(_staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
             {
