@@ -126,7 +126,7 @@ internal sealed class ClusterInstaller
             throw new HostsFailedException();
         }
 
-        if (!_options.IsDryRun)
+        if (!_context.Settings.IsDryRun)
         {
             await FinishChangesAsync(cancellationToken);
         }
@@ -160,7 +160,7 @@ internal sealed class ClusterInstaller
             await CompareDataAsync(_run.Topology, cancellationToken);
         }
 
-        if (!_options.IsDryRun)
+        if (!_context.Settings.IsDryRun)
         {
             EtcdTopology recorded = TopologyRecorder.RecordFirstBuild(_run.Topology, _run.StagingPath, rows, _context.Events.Warning);
             _run = _run with { Topology = recorded };
@@ -214,7 +214,7 @@ internal sealed class ClusterInstaller
     // that explains why a member is still unhealthy. The text is empty if all installed members are healthy.
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
-        (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);
+        (EtcdTopology topology, bool mayChange) = (_run.Topology, !_context.Settings.IsDryRun);
         var backOff = new CrashBackOff(topology, _context.Hosts, _context.Run.Log, _context.Clock);
         _context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(

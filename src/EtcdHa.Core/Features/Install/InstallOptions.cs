@@ -10,12 +10,6 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. Normally, an installation cleans up after an interrupted command and resets etcd's CrashLoopBackOff
-    /// delay, even if its plan has no steps. If this property is true, the installation skips both actions.
-    /// </summary>
-    public bool IsDryRun { get; init; }
-
-    /// <summary>
     /// How long to wait for a joining member to receive the cluster's data. An etcd 3.4 learner does not respond until it has received the
     /// data.
     /// </summary>

@@ -90,7 +90,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             {
                 // With -WhatIf, skip the quorum check, so that a plan that would lose the quorum is shown instead of refused. The plan's
                 // summary warns about the quorum loss.
-                Preconditions = Options.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
+                Preconditions = Context.Settings.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
                 Verify = async token => Topology = await install.VerifyAsync(token),
                 IsAlwaysVerified = true,
             },

@@ -88,7 +88,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            Options = new() { ChecksHosts = !SkipHostCheck, IsDryRun = context.Settings.IsDryRun },
+            Options = new() { ChecksHosts = !SkipHostCheck },
         };
     }
 }

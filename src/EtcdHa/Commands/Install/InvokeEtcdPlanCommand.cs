@@ -135,6 +135,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         KubeletTimeout = KubeletTimeout,
         HealthTimeout = HealthTimeout,
         MayLoseQuorum = AllowQuorumLoss,
+        IsDryRun = _isWhatIf,
     };
 
     private async Task RunAsync(EtcdPlan plan, ClusterWork cluster, CancellationToken cancellationToken)
@@ -149,6 +150,6 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         await cluster.RunAsync(
             cluster.ContextFor(_run!.On(plan.Topology, PlanDocument.Sha256(plan)), Limits),
-            context => new InstallProcedure(context, plan) { Options = new() { IsDryRun = _isWhatIf } }, cancellationToken);
+            context => new InstallProcedure(context, plan), cancellationToken);
     }
 }
