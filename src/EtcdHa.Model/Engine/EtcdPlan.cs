@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace EtcdHa;
 
 /// <summary>
@@ -55,7 +53,7 @@ public sealed record EtcdPlan : ICompactJson
         {
             if (IsEmpty)
             {
-                return $"No changes: {Pluralize(Hosts.Count, "host")} and the staging folder match the topology.";
+                return $"No changes: {Plural.Of(Hosts.Count, "host")} and the staging folder match the topology.";
             }
 
             int hosts = Steps.Where(s => s.HostName is not null).DistinctBy(s => s.HostName).Count();
@@ -65,21 +63,18 @@ public sealed record EtcdPlan : ICompactJson
                 (Count(EtcdChange.Created), $"{Count(EtcdChange.Created)} to create"),
                 (Count(EtcdChange.Updated), $"{Count(EtcdChange.Updated)} to update"),
                 (Count(EtcdChange.MovedAside), $"{Count(EtcdChange.MovedAside)} to move aside"),
-                (Count(EtcdChange.Restarted), Pluralize(Count(EtcdChange.Restarted), "kubelet restart")),
-                (Steps.Count(s => s.RestartsEtcd), Pluralize(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
+                (Count(EtcdChange.Restarted), Plural.Of(Count(EtcdChange.Restarted), "kubelet restart")),
+                (Steps.Count(s => s.RestartsEtcd), Plural.Of(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
             ];
             string changes = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => c.Text));
             string effect = !Hosts.Any(h => h.IsEtcdRunning)
                 ? (Hosts.Count < Topology.Members.Count ? "none of these members is running yet" : "no member is running yet")
                 : KeepsQuorum ? "quorum is kept"
                 : "QUORUM IS LOST while the plan runs";
-            return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Pluralize(hosts, "host"))}; {effect}.";
+            return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Plural.Of(hosts, "host"))}; {effect}.";
         }
     }
 
     /// <summary>Returns the one-sentence summary of the plan.</summary>
     public override string ToString() => Summary;
-
-    private static string Pluralize(int count, string noun)
-        => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
 }

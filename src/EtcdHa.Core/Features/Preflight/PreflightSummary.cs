@@ -25,7 +25,7 @@ internal static class PreflightSummary
         HostName = first.HostName,
         Check = EtcdHostCheckKind.Summary,
         Severity = EtcdCheckSeverity.Passed,
-        Finding = count == 1 ? "1 check passed" : $"{count} checks passed",
+        Finding = $"{Plural.Of(count, "check")} passed",
         Value = count,
     };
 }

@@ -129,7 +129,7 @@ internal static class ReportSummarizer
             }
             else if (days < FewDays)
             {
-                string left = ReportText.Counted(days, "day");
+                string left = Plural.Of(days, "day");
                 yield return new(ReportSeverity.Warning, certificate.Member, $"{what} expires on {day}, in {left}");
             }
         }

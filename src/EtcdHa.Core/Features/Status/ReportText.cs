@@ -33,10 +33,6 @@ internal static class ReportText
         _ => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h"),
     };
 
-    /// <summary>Formats a count with its noun, such as <c>1 member</c> or <c>3 members</c>.</summary>
-    public static string Counted(int count, string noun)
-        => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count is 1 or -1 ? "" : "s")}");
-
     /// <summary>Converts a duration to seconds, rounded to four decimal places.</summary>
     public static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 4);
 

@@ -22,8 +22,8 @@ internal static class StatusSummary
 
     /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
     public static string Quorum(EtcdQuorum quorum)
-        => $"{quorum.Serving} of {ReportText.Counted(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
-            + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {ReportText.Counted(quorum.FaultTolerance, "failure")}." : "");
+        => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
+            + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [

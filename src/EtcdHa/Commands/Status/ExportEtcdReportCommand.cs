@@ -187,7 +187,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
         {
             cluster.Pipeline.WriteWarning(
-                $"The report was written to {string.Join(" and ", files.Paths)}. It lists {ReportText.Counted(problems, "problem")}.");
+                $"The report was written to {string.Join(" and ", files.Paths)}. It lists {Plural.Of(problems, "problem")}.");
         }
 
         foreach (string path in files.Paths)

@@ -37,8 +37,8 @@ internal static class CertificatesSection
     {
         int days = ReportSummarizer.DaysLeft(certificate, report.Origin);
         Markup left = days < 0 ? State(Tone.Bad, "expired")
-            : days < ReportSummarizer.FewDays ? State(Tone.Doubtful, "in " + ReportText.Counted(days, "day"))
-            : Small("in " + ReportText.Counted(days, "day"));
+            : days < ReportSummarizer.FewDays ? State(Tone.Doubtful, "in " + Plural.Of(days, "day"))
+            : Small("in " + Plural.Of(days, "day"));
         return Row(
             Lines(Code(certificate.Name), Small(where)),
             Lines(

@@ -7,7 +7,7 @@ internal static class ClusterSection
     public static Markup Write(ClusterReport report)
     {
         ReportCluster cluster = report.Cluster;
-        string tolerated = ReportText.Counted(report.Members.Count - cluster.Quorum, "failure");
+        string tolerated = Plural.Of(report.Members.Count - cluster.Quorum, "failure");
         (string leaves, string ca) =
             (ReportText.Hours(cluster.CertificateValidityHours), ReportText.Hours(cluster.CaCertificateValidityHours));
         return Section(

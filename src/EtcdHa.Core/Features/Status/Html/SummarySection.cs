@@ -27,7 +27,7 @@ internal static class SummarySection
     private static Markup Health(ClusterReport report)
     {
         ReportSummary summary = report.Summary;
-        string members = ReportText.Counted(report.Members.Count, "member");
+        string members = Plural.Of(report.Members.Count, "member");
         string more = $"{summary.HealthyMembers} of {members} healthy, {report.Cluster.Quorum} needed for quorum";
         return summary.Healthy switch
         {
@@ -41,10 +41,10 @@ internal static class SummarySection
     {
         if (summary.Changes is { } changes)
         {
-            string restarts = summary.Restarts is { } r and > 0 ? ReportText.Counted(r, "unit") + " restarted" : "nothing was restarted";
+            string restarts = summary.Restarts is { } r and > 0 ? Plural.Of(r, "unit") + " restarted" : "nothing was restarted";
             string pending = summary.PendingChanges is { } left and > 0 ? $", {left} pending" : "";
             Tone tone = pending.Length > 0 ? Tone.Doubtful : Tone.Good;
-            return Tile(tone, "Changed by the run", ReportText.Counted(changes, "change"), restarts + pending);
+            return Tile(tone, "Changed by the run", Plural.Of(changes, "change"), restarts + pending);
         }
 
         return summary.PendingChanges switch
@@ -58,7 +58,7 @@ internal static class SummarySection
     private static Markup Files(ClusterReport report)
     {
         (int valid, int all, int hosts) = (report.Summary.FilesValid, report.Files.Count, report.Summary.HostsSeen);
-        string where = (hosts == report.Members.Count ? "on " : $"on {hosts} of ") + ReportText.Counted(report.Members.Count, "host");
+        string where = (hosts == report.Members.Count ? "on " : $"on {hosts} of ") + Plural.Of(report.Members.Count, "host");
         return all == 0 ? Tile(Tone.Doubtful, "Files", "Not inspected", where)
             : valid == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} valid", where)
             : valid == all ? Tile(Tone.Doubtful, "Files", $"{all} valid", where)
@@ -74,7 +74,7 @@ internal static class SummarySection
         }
 
         Tone tone = first.Days < 0 ? Tone.Bad : first.Days < ReportSummarizer.FewDays ? Tone.Doubtful : Tone.Good;
-        string days = ReportText.Counted(Math.Abs(first.Days), "day");
+        string days = Plural.Of(Math.Abs(first.Days), "day");
         string when = first.Days < 0 ? $"{days} ago" : $"in {days}";
         return Tile(tone, Name, ReportText.Day(first.NotAfter), $"{when}: {first.Certificate} on {first.Member}");
     }
