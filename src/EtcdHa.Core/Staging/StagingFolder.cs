@@ -106,6 +106,13 @@ internal sealed class StagingFolder
     /// <summary>Returns the path of a CA's certificate file or key file in the staging folder.</summary>
     public string CaPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
 
+    // Returns the path of a member's subfolder in the staging folder. Throws if the member name is unsafe in a path, such as "..". Topology
+    // validation also rejects such names, but this method does not rely on that.
+    public string MemberFolder(EtcdMember member)
+        => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
+            ? Join(Path, PortableName.Of(name))
+            : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
+
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
 
     public string ManifestPath(EtcdMember member) => Join(MemberFolder(member), ManifestName);
@@ -291,11 +298,4 @@ internal sealed class StagingFolder
 
     private string TopFolderOf(string path)
         => Join(Path, System.IO.Path.GetRelativePath(Path, path).Split(System.IO.Path.DirectorySeparatorChar)[0]);
-
-    // Returns the path of a member's subfolder in the staging folder. Throws if the member name is unsafe in a path, such as "..". Topology
-    // validation also rejects such names, but this method does not rely on that.
-    private string MemberFolder(EtcdMember member)
-        => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
-            ? Join(Path, PortableName.Of(name))
-            : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
 }

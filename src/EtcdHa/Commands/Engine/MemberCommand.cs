@@ -85,7 +85,7 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>Returns the text that -WhatIf and -Confirm show as the target of the operation on a member.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
-        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, PortableName.Of(work.Member.Name))})";
+        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({new StagingFolder(work.StagingPath).MemberFolder(work.Member)})";
 
     /// <summary>Validates a topology before any prompt or change.</summary>
     private protected virtual void Check(EtcdTopology topology)
