@@ -9,16 +9,9 @@ namespace EtcdHa.Completion;
 /// <param name="minimumSeconds">The shortest allowed duration.</param>
 /// <param name="maximumSeconds">The longest allowed duration.</param>
 [AttributeUsage(AttributeTargets.Property)]
-public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : DurationTransformationAttribute
+public sealed class DurationAttribute(int minimumSeconds = int.MinValue, int maximumSeconds = int.MaxValue)
+    : DurationTransformationAttribute
 {
-    private readonly bool _checksRange = true;
-
-    /// <summary>
-    /// Marks a parameter that accepts a duration of any length. Use this constructor if the allowed range is checked later, when the
-    /// topology is validated.
-    /// </summary>
-    public DurationAttribute() : this(0, 0) => _checksRange = false;
-
     private protected override bool BareIsSeconds => true;
 
     /// <summary>
@@ -29,7 +22,7 @@ public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : 
     {
         object? converted = base.Transform(engineIntrinsics, inputData);
         (TimeSpan minimum, TimeSpan maximum) = (TimeSpan.FromSeconds(minimumSeconds), TimeSpan.FromSeconds(maximumSeconds));
-        return _checksRange && converted.Unwrapped() is TimeSpan time && (time < minimum || time > maximum)
+        return converted.Unwrapped() is TimeSpan time && (time < minimum || time > maximum)
             ? throw new ArgumentTransformationMetadataException(
                 $"The duration must be between {GoDuration.Format(minimum)} and {GoDuration.Format(maximum)}.")
             : converted;
