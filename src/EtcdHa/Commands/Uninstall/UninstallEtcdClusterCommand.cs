@@ -1,4 +1,5 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
@@ -27,15 +28,27 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UninstallEtcdClusterCommand : UninstallCommand
+public sealed class UninstallEtcdClusterCommand : WholeClusterCommand
 {
-    /// <summary>The topology of the cluster, or the path of its file.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
-    public override EtcdTopology Topology { get; set; } = null!;
+    /// <summary>
+    /// How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
 
-    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
-    public override string[]? Member { get; set; }
+    /// <summary>Continues even if the remaining members lose their quorum.</summary>
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
+    // The staging folder is optional, because uninstalling only renames files on the hosts and copies nothing to them.
+    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override OperationSettings Limits => new()
+    {
+        HealthTimeout = Timeout,
+        StopTimeout = Timeout,
+        MayLoseQuorum = AllowQuorumLoss,
+    };
 
     private protected override string Activity => "Uninstalling the cluster";
 

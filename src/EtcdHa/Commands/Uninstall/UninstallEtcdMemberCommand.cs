@@ -1,3 +1,5 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
@@ -34,8 +36,28 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UninstallEtcdMemberCommand : UninstallCommand
+public sealed class UninstallEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>
+    /// How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 3600)]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
+
+    /// <summary>Continues even if the remaining members lose their quorum.</summary>
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
+    // The staging folder is optional, because uninstalling only renames files on the hosts and copies nothing to them.
+    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override OperationSettings Limits => new()
+    {
+        HealthTimeout = Timeout,
+        StopTimeout = Timeout,
+        MayLoseQuorum = AllowQuorumLoss,
+    };
+
     private protected override string Activity => "Uninstalling members";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Stop, members);
