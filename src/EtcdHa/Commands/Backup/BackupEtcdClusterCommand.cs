@@ -63,7 +63,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
-    public string Path { get; set; } = "";
+    public string Path { get; set => field = this.BindOnce(value); } = "";
 
     /// <summary>
     /// A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot

@@ -45,7 +45,7 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
-    public string Path { get; set; } = "";
+    public string Path { get; set => field = this.BindOnce(value); } = "";
 
     /// <summary>The number of backups to download, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]

@@ -52,7 +52,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [SupportsWildcards, ValidateNotNullOrEmpty]
-    public string[] Path { get; set; } = [];
+    public string[] Path { get; set => field = this.BindOnce(value); } = [];
 
     /// <summary>The paths of the signed certificates. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]

@@ -57,7 +57,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     [Alias("ComputerName"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "the topology's control plane hosts")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget[]? SshTarget { get; set; }
+    public EtcdSshTarget[]? SshTarget { get; set => field = this.BindOnce(value); }
 
     /// <summary>
     /// The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.

@@ -49,7 +49,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     [Parameter(Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Position = 0, ParameterSetName = TopologyPiped)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "no file")]
-    public string? Path { get; set; }
+    public string? Path { get; set => field = this.BindOnce(value); }
 
     /// <summary>The Kubernetes version of the control plane. The default is the version in the topology.</summary>
     [Parameter]

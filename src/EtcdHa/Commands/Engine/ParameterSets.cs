@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using EtcdHa.Completion;
+
 namespace EtcdHa.Commands;
 
 /// <summary>
@@ -14,4 +17,14 @@ internal static class ParameterSets
 
     /// <summary>The parameter set in which the topology comes from the pipeline: <c>$topology | Backup-EtcdCluster ./backups</c>.</summary>
     public const string TopologyPiped = nameof(TopologyPiped);
+
+    /// <summary>
+    /// Returns the value for a parameter that has a different position in each set, and refuses a second value. Without this check,
+    /// PowerShell binds both paths in <c>$topology | Backup-EtcdCluster ./a ./b</c> to -Path, and ignores the first path.
+    /// </summary>
+    public static T BindOnce<T>(this PSCmdlet cmdlet, T value, [CallerMemberName] string parameter = "")
+        => cmdlet.MyInvocation.BoundParameters.ContainsKey(parameter)
+            ? throw MadeByAttribute.Refusal(
+                new EtcdTopologyException(EtcdError.ArgumentUnexpected, LanguagePrimitives.ConvertTo<string>(value), parameter))
+            : value;
 }

@@ -45,7 +45,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [ValidateNotNull]
     [MadeBy(typeof(NewEtcdMemberCommand))]
-    public EtcdMember NewMember { get; set; } = null!;
+    public EtcdMember NewMember { get; set => field = this.BindOnce(value); } = null!;
 
     /// <summary>
     /// How long to wait for the new member to catch up with the cluster's data. Specify a duration such as 90s or 5m, or a number of

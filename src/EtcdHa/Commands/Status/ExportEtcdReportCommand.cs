@@ -75,7 +75,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = OfRun)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
-    public string Path { get; set; } = "";
+    public string Path { get; set => field = this.BindOnce(value); } = "";
 
     /// <summary>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</summary>
     [Parameter]

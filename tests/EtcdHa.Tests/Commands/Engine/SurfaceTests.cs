@@ -82,6 +82,21 @@ public sealed class SurfaceTests : CommandTest
     public void Positional_arguments_bind(string call)
         => Assert.All(Session.Invoke(Exported + call).Errors, error => Assert.IsType<EtcdHaException>(error.Exception, exactMatch: false));
 
+    [Theory]
+    [InlineData("Backup-EtcdCluster")]
+    [InlineData("Copy-EtcdBackup")]
+    [InlineData("Export-EtcdReport")]
+    [InlineData("Import-EtcdCertificate")]
+    [InlineData("Copy-EtcdClientFiles")]
+    [InlineData("New-EtcdExternalConfig")]
+    [InlineData("Add-EtcdMember")]
+    public void Two_arguments_after_a_piped_topology_are_refused(string cmdlet)
+    {
+        ErrorRecord error = Assert.Single(Session.Invoke($"{WithoutSsh} | {cmdlet} one two -WhatIf").Errors);
+
+        Assert.Equal("ArgumentUnexpected", Assert.IsType<EtcdTopologyException>(error.Exception.GetBaseException()).ErrorId);
+    }
+
     [Fact]
     public void A_mistyped_topology_path_is_reported_as_such() => Assert.IsType<EtcdTopologyException>(
         Assert.Single(Session.Invoke("Backup-EtcdCluster ./etdc.yaml ./backups").Errors).Exception.InnerException!.InnerException);
