@@ -13,6 +13,9 @@ public static partial class TextViews
     // The maximum line length for a window of 100 columns. PowerShell wraps a line that fills the last column.
     private const int Width = 99;
 
+    // Continues a command on the next line, so that the user can copy and run a wrapped command.
+    private const string Backtick = " `";
+
     /// <summary>Returns the lines that display a summary of a cluster's status.</summary>
     public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster) => [.. StatusSummary.Of(cluster).SelectMany(Wrap)];
 
@@ -35,9 +38,7 @@ public static partial class TextViews
             .. Wrap($"{option.Number}. {option.Description}"),
             .. Field("Found", string.Join(", ", found.OfType<string>())),
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
-
-            // Do not wrap the recovery command, so that the user can copy it as one line from a wide window.
-            .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),
+            .. option.Command.Length > 0 ? Field("Command", option.Command, Backtick) : [],
         ];
     }
 
@@ -58,27 +59,45 @@ public static partial class TextViews
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
     ];
 
-    private static IEnumerable<string> Field(string label, string text) => Wrap($"   {label + ":",-12}", text);
+    private static IEnumerable<string> Field(string label, string text, string lineEnd = "")
+        => Wrap($"   {label + ":",-12}", text, lineEnd);
 
     private static IEnumerable<string> Wrap(string line)
     {
         string prefix = ListPrefix().Match(line).Value;
-        return Wrap(prefix, line[prefix.Length..]);
+        return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "");
     }
 
     // Wraps a text and indents the continuation lines. PowerShell's own line wrapping would not indent them.
-    private static IEnumerable<string> Wrap(string prefix, string text)
+    private static IEnumerable<string> Wrap(string prefix, string text, string lineEnd)
     {
-        int width = Width - prefix.Length;
-        while (text.Length > width && text.LastIndexOf(' ', width) is > 0 and int space)
+        int width = Width - lineEnd.Length;
+        string line = prefix;
+        foreach (string word in Word().Matches(text).Select(match => match.Value))
         {
-            yield return prefix + text[..space];
-            (prefix, text) = (new string(' ', prefix.Length), text[(space + 1)..]);
+            if (line.Length + word.Length <= width)
+            {
+                line += word;
+                continue;
+            }
+
+            yield return line + lineEnd;
+
+            // Indent a long path less, because PowerShell would break a line that is too long inside the path.
+            line = word.TrimStart();
+            line = line.PadLeft(Math.Min(prefix.Length + line.Length, width));
         }
 
-        yield return prefix + text;
+        yield return line;
     }
 
     [GeneratedRegex(@"^ *(([!-]|\d+\.) +)?")]
     private static partial Regex ListPrefix();
+
+    [GeneratedRegex(@"^ +(\$\w+ |[A-Z][a-z]+-Etcd)")]
+    private static partial Regex IndentedCommand();
+
+    // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.
+    [GeneratedRegex(" *(('[^']*')+[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]
+    private static partial Regex Word();
 }

@@ -412,7 +412,7 @@
     <Column Row="StepAndError">Step</Column>
   </Table>
   <Text Type="EtcdOperation">
-    $format = { $args[0] | Out-String -Width 100 }
+    $format = { $args[0] | Out-String -Width 99 }
     $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, $format) : "$_"
   </Text>
   <Table Type="EtcdPhase" Wrap="true">

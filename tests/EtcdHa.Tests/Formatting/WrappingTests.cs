@@ -1,0 +1,46 @@
+using System.Management.Automation.Language;
+using EtcdHa.Tests.Commands;
+
+namespace EtcdHa.Tests.Formatting;
+
+/// <summary>Uses the invariant culture, in which PowerShell breaks a line that is too long in the middle of a word.</summary>
+public sealed class WrappingTests : CommandTest
+{
+    private static readonly EtcdRecoveryOption Option = (EtcdRecoveryOption)SampleOutput.Of(typeof(EtcdRecoveryOption)) with
+    {
+        Method = EtcdRecoveryMethod.RestoreFromSnapshot,
+    };
+
+    [Theory]
+    [InlineData("/home/ada/backups/production-20261218T120000Z.db")]
+    [InlineData("/home/ada/my backups/Ada''s copy of the production cluster/20261218T120000Z.db")]
+    [InlineData("/home/ada/clusters/production-eu/etcd-staging/snapshots/production-20261218T120000Z.db")]
+    public void A_long_command_can_be_copied(string path)
+    {
+        string command = $"$topology | Restore-EtcdCluster -SnapshotPath '{path}' -ClusterName 'production'";
+
+        string copied = Shown(Option with { Command = command }).Split("Command:")[1];
+
+        Assert.Equal(Tokens(command), Tokens(copied));
+    }
+
+    [Fact]
+    public void A_long_path_in_a_sentence_stays_on_one_line()
+    {
+        string path = "/home/ada/" + new string('a', 82) + ".db";
+
+        Assert.Contains(path, Shown(Option with { AvailableData = $"{path} is a verified snapshot" }), StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Tokens(string script)
+    {
+        Parser.ParseInput(script.Trim(), out Token[] tokens, out _);
+        return tokens.Where(token => token.Kind != TokenKind.LineContinuation).Select(token => token.Text);
+    }
+
+    private string Shown(object row)
+    {
+        Session.Runspace.SessionStateProxy.SetVariable("row", row);
+        return Run("[cultureinfo]::CurrentCulture = ''; $PSStyle.OutputRendering = 'PlainText'; $row | Out-String -Width 100").Text();
+    }
+}
