@@ -83,7 +83,9 @@ internal static class ErrorRecords
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";
-            record.ErrorDetails = new(message) { RecommendedAction = record.ErrorDetails.RecommendedAction };
+            IEnumerable<string> actions = failed.Operation.Errors.Skip(1).Select(error => error.RecommendedAction)
+                .Prepend(record.ErrorDetails.RecommendedAction).Where(action => action.Length > 0).Distinct();
+            record.ErrorDetails = new(message) { RecommendedAction = string.Join('\n', actions) };
             return record;
         }
 

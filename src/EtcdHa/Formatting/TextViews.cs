@@ -43,8 +43,8 @@ public static partial class TextViews
     }
 
     /// <summary>
-    /// Returns the lines that display the result of an operation: its outcome, its details, its errors, and the state of the cluster
-    /// afterwards.
+    /// Returns the lines that display the result of an operation: its outcome, its details, and the state of the cluster afterwards.
+    /// The errors are omitted, because the cmdlet's terminating error shows them.
     /// </summary>
     /// <param name="operation">The operation.</param>
     /// <param name="format">Formats a group of detail objects with PowerShell's default view. It is called once per object type, because a
@@ -54,8 +54,6 @@ public static partial class TextViews
         $"{operation} ({Display.Took(operation.Duration)})",
         .. operation.Details.GroupBy(detail => detail.GetType())
             .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
-        .. operation.Errors.Count > 0 ? ["", "Errors"] : Array.Empty<string>(),
-        .. operation.Errors.SelectMany(error => Wrap($"  ! {error.Message} {error.RecommendedAction}".TrimEnd())),
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
     ];
 
