@@ -111,10 +111,10 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     });
 
     public Task<bool> ShouldProcessAsync(string target, string action)
-        => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
+        => InvokeOnPipelineThread(() => cmdlet.ConfirmChange(target, action));
 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
-        => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(description, question, caption));
+        => InvokeOnPipelineThread(() => cmdlet.ConfirmChange(description, question, caption));
 
     public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
 

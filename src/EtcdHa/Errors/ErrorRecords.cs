@@ -18,6 +18,7 @@ internal static class ErrorRecords
         new Dictionary<EtcdError, ErrorCategory>
         {
             [EtcdError.BackupCopyFailed] = ErrorCategory.WriteError,
+            [EtcdError.ConfirmationUnavailable] = ErrorCategory.InvalidOperation,
             [EtcdError.PlanBreaksQuorum] = ErrorCategory.InvalidOperation,
             [EtcdError.PlanOutdated] = ErrorCategory.InvalidOperation,
             [EtcdError.PlanFileAlreadyExists] = ErrorCategory.ResourceExists,

@@ -24,7 +24,7 @@ public abstract class SnapshotFileCommand : AsyncCmdlet
     protected sealed override void ProcessRecord() => this.Attempt(Path, () =>
     {
         string path = FilePaths.Existing(this, Path, literal: true)[0];
-        if (ShouldProcess(TargetOf(path), Activity))
+        if (this.ConfirmChange(TargetOf(path), Activity))
         {
             _paths.Add(path);
         }

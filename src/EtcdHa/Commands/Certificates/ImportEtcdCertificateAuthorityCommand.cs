@@ -55,7 +55,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             string certificate = FilePaths.New(this, CertificatePath);
 
             // The previous cmdlet in the pipeline may send one object per member. Import the CA only once per staging folder.
-            if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
+            if (_seen.Add(staging) && this.ConfirmChange(staging, $"Import the certificate authority {certificate}"))
             {
                 EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(
                     certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa);

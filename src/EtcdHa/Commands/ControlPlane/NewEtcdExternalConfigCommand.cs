@@ -107,7 +107,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
             }
 
             string file = FilePaths.New(this, Path);
-            if (ShouldProcess(file, "Write etcd.external"))
+            if (this.ConfirmChange(file, "Write etcd.external"))
             {
                 EtcdChange status = WorkstationFile.Write(config.Content, file, Force);
                 WriteVerbose($"{file}: {status}");

@@ -144,7 +144,7 @@ public abstract class MemberCommand : AsyncCmdlet
             return;
         }
 
-        if (target is null || ShouldProcess(target, Effect))
+        if (target is null || this.ConfirmChange(target, Effect!))
         {
             _work.Add(work);
         }

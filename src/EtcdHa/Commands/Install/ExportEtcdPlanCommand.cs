@@ -42,7 +42,7 @@ public sealed class ExportEtcdPlanCommand : PSCmdlet
         this.Require(Path, () =>
         {
             string file = FilePaths.New(this, Path);
-            if (!ShouldProcess(file, "Write the plan"))
+            if (!this.ConfirmChange(file, "Write the plan"))
             {
                 return;
             }

@@ -51,7 +51,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
         this.Require(Path, () =>
         {
             string file = FilePaths.New(this, Path);
-            if (!ShouldProcess(file, "Write the topology"))
+            if (!this.ConfirmChange(file, "Write the topology"))
             {
                 return;
             }

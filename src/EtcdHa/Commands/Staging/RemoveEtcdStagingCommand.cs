@@ -86,7 +86,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
                 // Report an error if the staging folder does not exist. Without an error, a user who mistyped the path would believe that
                 // the private keys had been removed.
                 FilePaths.Existing(this, given, literal: true);
-                if (ShouldProcess(path, effect))
+                if (this.ConfirmChange(path, effect))
                 {
                     Remove(new StagingFolder(path));
                 }

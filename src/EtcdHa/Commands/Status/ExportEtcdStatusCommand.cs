@@ -90,7 +90,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         this.Require(Path, () =>
         {
             string file = FilePaths.New(this, Path);
-            if (!ShouldProcess(file, "Write the status"))
+            if (!this.ConfirmChange(file, "Write the status"))
             {
                 return;
             }
