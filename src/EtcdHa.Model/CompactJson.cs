@@ -8,7 +8,7 @@ namespace EtcdHa;
 
 /// <summary>
 /// Controls how ConvertTo-Json writes EtcdHa's output objects. For a property that holds a topology or a member, only the name of the
-/// topology or member is written. Enums and durations are written as text. Nested output objects are written in full, regardless of the
+/// topology or member is written. Enums and durations are written as text. Nested output objects are written regardless of the
 /// -Depth parameter.
 /// </summary>
 internal static class CompactJson
@@ -49,9 +49,16 @@ internal static class CompactJson
     // inner object are omitted, because the outer object already has them.
     private static object? Nested(object record)
     {
-        OrderedDictionary values = Values(
-            record,
-            PropertiesOf(record).Where(p => p.Name is not (nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath))));
+        OrderedDictionary values = Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(record, p.Name)));
         return ToJObject is null ? values : ToJObject.Invoke(null, [values]);
     }
+
+    private static bool IsOmittedWhenNested(object record, string property) => property switch
+    {
+        nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath) => true,
+
+        // These properties describe every file of an installation, and would add tens of kilobytes to the JSON of an operation.
+        nameof(EtcdRun.Plan) or nameof(EtcdRun.Steps) or nameof(EtcdRun.Files) => record is EtcdRun,
+        _ => false,
+    };
 }
