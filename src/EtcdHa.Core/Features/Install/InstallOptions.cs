@@ -10,12 +10,6 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. If true, the installation skips two tasks that normally run even when the plan is empty: cleaning up
-    /// after an interrupted command, and resetting etcd's CrashLoopBackOff delay.
-    /// </summary>
-    public bool IsDryRun { get; init; }
-
-    /// <summary>
     /// How long to wait for a joining member to receive the cluster's data. An etcd 3.4 learner does not respond until it has received the
     /// data.
     /// </summary>
