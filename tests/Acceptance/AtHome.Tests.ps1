@@ -51,6 +51,12 @@ Describe 'Arguments' {
         ({ New-EtcdTopology infra0 } | Should -Throw -ErrorId 'MemberAddressMissing,*' -PassThru).ErrorDetails.RecommendedAction | Should -Match 'infra0=10\.0\.0\.6'
     }
 
+    It 'an error shows its recommended action once, in every PowerShell version' {
+        $refusal = { New-EtcdTopology infra0 } | Should -Throw -PassThru
+        $ErrorView = 'ConciseView'
+        [regex]::Matches(($refusal | Out-String -Width 1000), 'infra0=10\.0\.0\.6').Count | Should -Be 1
+    }
+
     It 'extra arguments are hashtables, or as on a command line' {
         $with = New-EtcdTopology infra0=10.0.0.6 -ExtraArg @{ 'quota-backend-bytes' = 8GB }, @{ 'pre-vote' = $true }, '--max-wals=7'
         "$($with.ExtraArgs)" | Should -Be 'quota-backend-bytes=8589934592 pre-vote=true max-wals=7'

@@ -89,7 +89,7 @@ internal static class ErrorRecords
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";
             IEnumerable<string> actions = failed.Operation.Errors.Skip(1).Select(error => error.RecommendedAction)
                 .Prepend(record.ErrorDetails.RecommendedAction).Where(action => action.Length > 0).Distinct();
-            record.ErrorDetails = new(message) { RecommendedAction = string.Join('\n', actions) };
+            record.ErrorDetails = Details(message, string.Join('\n', actions));
             return record;
         }
 
@@ -108,12 +108,16 @@ internal static class ErrorRecords
         bool namesPlace = place is null || exception.Message.Contains(place, StringComparison.OrdinalIgnoreCase);
         return new ErrorRecord(exception, id, category, target)
         {
-            ErrorDetails = new ErrorDetails(namesPlace ? exception.Message : $"{place}: {exception.Message}")
-            {
-                RecommendedAction = recommendedAction,
-            },
+            ErrorDetails = Details(namesPlace ? exception.Message : $"{place}: {exception.Message}", recommendedAction),
         };
     }
+
+    // PowerShell displays the recommended action of an error only since version 7.5. In version 7.4, it must be part of the message.
+    private static ErrorDetails Details(string message, string action)
+        => new(typeof(PSObject).Assembly.GetName().Version >= new Version(7, 5) ? message : $"{message}\n{action}".TrimEnd())
+        {
+            RecommendedAction = action,
+        };
 
     private static ErrorCategory Category(EtcdHaException exception) => exception switch
     {
