@@ -11,6 +11,7 @@
   Column  The name of a property, which is also the header.
           Label: a different header. As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
           Tone: colors errors and warnings. Width: a fixed width, so that rows appear as they arrive. Optional: omitted if empty.
+          LocalPath: shown relative to the current location, so that the path fits its column and can be copied.
           Deserialized objects (Import-Clixml, jobs, remoting) cannot be passed to these methods, so their values are shown unformatted.
 -->
 <Views>
@@ -79,7 +80,7 @@
     <Column>Member</Column>
     <Column>Status</Column>
     <Column>ApiVersion</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdCertificateAuthority" Wrap="true">
     <Column>Subject</Column>
@@ -87,14 +88,14 @@
     <Column As="Date">NotAfter</Column>
     <Column>HasKey</Column>
     <Column As="Algorithm">KeyAlgorithm</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdCertificateSet" Wrap="true">
     <Column>Member</Column>
     <Column>Status</Column>
     <Column As="Count" Align="Right">Certificates</Column>
     <Column As="Date">NotAfter</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdCertificate" Group="Folder" Wrap="true">
     <Column>Name</Column>
@@ -125,7 +126,7 @@
     <Column>Name</Column>
     <Column>Status</Column>
     <Column As="Algorithm">KeyAlgorithm</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdMemberFiles">
     <Column>Member</Column>
@@ -334,7 +335,7 @@
     <Column Tone="true">IsVerified</Column>
     <Column Tone="true">IsComplete</Column>
     <Column As="Bytes" Align="Right">Length</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdBackupSchedule" Wrap="true">
     <Column>Topology</Column>
@@ -356,7 +357,7 @@
     <Column>Boot</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Bytes" Align="Right">Length</Column>
-    <Column Row="PathAndFindings">Path</Column>
+    <Column Row="PathAndFindings" LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdStaging" Wrap="true">
     <Column>HasCaKey</Column>
@@ -364,7 +365,7 @@
     <Column>SnapshotCount</Column>
     <Column As="Date">NotAfter</Column>
     <Column As="Date">CaNotAfter</Column>
-    <Column>StagingPath</Column>
+    <Column LocalPath="true">StagingPath</Column>
   </Table>
   <Text Type="EtcdHealthReport">$_.Lines</Text>
   <Table Type="EtcdEndpointHealth" Wrap="true">
@@ -391,7 +392,7 @@
     <Column>Member</Column>
     <Column>Status</Column>
     <Column>Image</Column>
-    <Column>Path</Column>
+    <Column LocalPath="true">Path</Column>
   </Table>
   <Table Type="EtcdImageReference">
     <Column>Image</Column>

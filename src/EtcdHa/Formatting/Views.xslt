@@ -157,6 +157,9 @@
       <xsl:when test="@Tone">
         <ScriptBlock>$t = <xsl:value-of select="concat($display, 'Tone($_.', ., ')')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
       </xsl:when>
+      <xsl:when test="@LocalPath">
+        <ScriptBlock><xsl:value-of select="concat($display, 'RelativePath(', $text, ', $PWD.ProviderPath)')" /></ScriptBlock>
+      </xsl:when>
       <xsl:when test="@Row or @As"><ScriptBlock><xsl:value-of select="$text" /></ScriptBlock></xsl:when>
       <xsl:otherwise><PropertyName><xsl:value-of select="." /></PropertyName></xsl:otherwise>
     </xsl:choose>

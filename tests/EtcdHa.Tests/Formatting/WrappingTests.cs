@@ -32,6 +32,16 @@ public sealed class WrappingTests : CommandTest
         Assert.Contains(path, Shown(Option with { AvailableData = $"{path} is a verified snapshot" }), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_table_shows_a_path_below_the_current_location_on_one_line()
+    {
+        string name = Path.Combine("backups", "production-2026-12-26T192835Z-r2.db");
+
+        string shown = Shown((EtcdBackup)SampleOutput.Of(typeof(EtcdBackup)) with { Path = Folder[name] });
+
+        Assert.Contains(" " + Path.Combine(".", name), shown, StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> Tokens(string script)
     {
         Parser.ParseInput(script.Trim(), out Token[] tokens, out _);
