@@ -61,7 +61,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -211,7 +211,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -361,7 +361,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -634,14 +634,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -767,14 +767,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -900,14 +900,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -1392,8 +1392,8 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet returns one row for each difference. If there are no differences, it returns nothing. The cmdlet changes nothing.</maml:para>
-      <maml:para>On each host, the cmdlet checks the files that the kubeadm HA etcd guide installs, including their owners and modes. For each certificate, it checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit, the drop-in and the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process. It also looks for other files in the manifest folder.</maml:para>
-      <maml:para>The cmdlet checks that all hosts have the same etcd image digest, if crictl, ctr, podman or docker can report the digest.</maml:para>
+      <maml:para>On each host, the cmdlet checks the files that an installation creates, including their owners and modes. For each certificate, it checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit, the drop-in and the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process. It also looks for unexpected files in the static pod manifest folder.</maml:para>
+      <maml:para>If crictl, ctr, podman or docker can report the digest of the etcd image, the cmdlet checks that all hosts have the same digest.</maml:para>
       <maml:para>The cmdlet also checks the files in the staging folder. If there is no staging folder, the cmdlet verifies the hosts' certificates against the CA certificate on the hosts.</maml:para>
       <maml:para>The cmdlet compares the member names, peer URLs and cluster ID of the running cluster with the topology. To query etcd, it uses the healthcheck-client certificate in the staging folder. With -SkipMembership, the cmdlet does not query etcd.</maml:para>
       <maml:para>During a CA rotation (Update-EtcdCertificateAuthority), the cmdlet writes a warning that says how far the rotation has progressed. Files that are correct for that point in the rotation are not reported as differences.</maml:para>
@@ -1495,14 +1495,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -1534,7 +1534,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and nothing differs.</maml:para>
+            <maml:para>Makes the cmdlet return a single Boolean instead of a list of differences. The value is $true if every host was inspected and no difference from the topology was found.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1621,14 +1621,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -1660,7 +1660,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and nothing differs.</maml:para>
+          <maml:para>Makes the cmdlet return a single Boolean instead of a list of differences. The value is $true if every host was inspected and no difference from the topology was found.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -1744,14 +1744,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -2025,7 +2025,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</maml:para>
+          <maml:para>The result of comparing one member's data with the other members' data. The comparison uses each member's hash of all its etcd keys at the same revision.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -2115,7 +2115,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Newest</maml:name>
           <maml:description>
-            <maml:para>The number of backups to download, newest first.</maml:para>
+            <maml:para>The number of backups to download. The cmdlet selects the most recent backups.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -2175,14 +2175,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -2248,7 +2248,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Newest</maml:name>
           <maml:description>
-            <maml:para>The number of backups to download, newest first.</maml:para>
+            <maml:para>The number of backups to download. The cmdlet selects the most recent backups.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -2308,14 +2308,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -2381,7 +2381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Newest</maml:name>
         <maml:description>
-          <maml:para>The number of backups to download, newest first.</maml:para>
+          <maml:para>The number of backups to download. The cmdlet selects the most recent backups.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -2441,14 +2441,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -2562,6 +2562,7 @@
     <maml:description>
       <maml:para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</maml:para>
       <maml:para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet checks the certificate's chain, private key, validity period and key usage.</maml:para>
+      <maml:para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. The cmdlet then reads the key from the member's host, and does not save it on the workstation.</maml:para>
       <maml:para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</maml:para>
       <maml:para>The cmdlet records each host that has the three files as a control plane host, both in the topology file and in the staging folder. The cmdlets for certificate renewal, CA rotation, status and reports then include that host. To stop managing a host, delete it from the controlPlane list in the topology file. If the list becomes empty, write controlPlane: [] in the file.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
@@ -2603,7 +2604,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
+          <dev:defaultValue>the directory saved in the topology, or /etc/kubernetes/pki if none is saved</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
@@ -2667,14 +2668,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -2747,7 +2748,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
+          <dev:defaultValue>the directory saved in the topology, or /etc/kubernetes/pki if none is saved</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
@@ -2811,14 +2812,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -2891,7 +2892,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
+        <dev:defaultValue>the directory saved in the topology, or /etc/kubernetes/pki if none is saved</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
@@ -2956,14 +2957,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -3080,7 +3081,7 @@
       <maml:para>The cmdlet checks the certificates before it copies anything, because a running etcd starts to use copied certificates immediately. The cmdlet refuses a certificate that has expired, was not signed by the CA, or does not match its private key.</maml:para>
       <maml:para>By default, the cmdlet prompts for confirmation only before it stops or restarts a running etcd.</maml:para>
       <maml:para>The CA key is copied to at most one member. The topology's caKeyHost setting names that member. If caKeyHost is not set and the cluster is new, the key is copied to the first member, and caKeyHost is set to that member. If caKeyHost is not set and the cluster already exists, no host gets the key.</maml:para>
-      <maml:para>If a host already has a different CA than the staging folder, the cmdlet refuses to change that host unless you specify -ReplaceCa. If etcd on the host is running with the different CA, the cmdlet refuses even with -ReplaceCa, because the members would no longer trust each other.</maml:para>
+      <maml:para>If the CA on a host differs from the CA in the staging folder, the cmdlet refuses to change that host unless you specify -ReplaceCa. If a running etcd still uses the host's CA, the cmdlet refuses even with -ReplaceCa, because the members would no longer trust each other.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -3112,7 +3113,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3183,14 +3184,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -3256,7 +3257,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3328,14 +3329,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -3460,7 +3461,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+            <maml:para>The path of the JSON file to save the plan to. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3495,7 +3496,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
           <maml:description>
-            <maml:para>Writes an object for the saved plan file to the pipeline.</maml:para>
+            <maml:para>Returns a FileInfo object for the saved plan file.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3531,7 +3532,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+          <maml:para>The path of the JSON file to save the plan to. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3567,7 +3568,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Writes an object for the saved plan file to the pipeline.</maml:para>
+          <maml:para>Returns a FileInfo object for the saved plan file.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4740,7 +4741,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
           <maml:description>
-            <maml:para>Returns an object for the file that the cmdlet wrote.</maml:para>
+            <maml:para>Returns a FileInfo object for the file that the cmdlet wrote.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4812,7 +4813,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Returns an object for the file that the cmdlet wrote.</maml:para>
+          <maml:para>Returns a FileInfo object for the file that the cmdlet wrote.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5183,7 +5184,7 @@
       <maml:para>With -Style V2, the text matches the output of "etcdctl cluster-health", the command that older versions of the kubeadm HA etcd guide used. The text has one line for each member, sorted by member ID. The last line is "cluster is healthy", "cluster is degraded" or "cluster is unavailable". The exit code is 0 on success and 5 on failure.</maml:para>
       <maml:para>The cmdlet combines all input into one output object. The object's Lines property contains the full text. The ExitCode property contains the exit code. A cmdlet cannot set $LASTEXITCODE, so your script must read ExitCode instead.</maml:para>
       <maml:para>The ErrorLines property contains the lines that etcdctl writes to standard error. With -Style V3, these are the lines for unhealthy endpoints and the final error line. The OutputLines property contains the lines that etcdctl writes to standard output.</maml:para>
-      <maml:para>The reason for a failure can be more detailed than in etcdctl's output. With -Style V3, endpoints are listed in the order of the members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</maml:para>
+      <maml:para>For an unhealthy endpoint, the cmdlet can give a more detailed reason than etcdctl does. With -Style V3, the endpoints are listed in the same order as the members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6011,14 +6012,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -6133,14 +6134,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -6256,14 +6257,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -6712,7 +6713,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
           <maml:description>
-            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
+            <maml:para>The registry path to take the images from, like kubeadm's --image-repository. If the topology specifies an image repository, the etcd image uses the topology's repository instead. The default is kubeadm's default repository for the Kubernetes version.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6761,7 +6762,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes versions (vX.Y.Z). The default is the newest version that was verified against kubeadm. With -From, the default is the version of kubeadm on that host.</maml:para>
+            <maml:para>The Kubernetes versions (vX.Y.Z) to get the images for. The default is the newest Kubernetes version for which EtcdHa's output has been compared with kubeadm's output. With -From, the default is the version of kubeadm on the specified host.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6798,7 +6799,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes versions (vX.Y.Z). The default is the newest version that was verified against kubeadm. With -From, the default is the version of kubeadm on that host.</maml:para>
+            <maml:para>The Kubernetes versions (vX.Y.Z) to get the images for. The default is the newest Kubernetes version for which EtcdHa's output has been compared with kubeadm's output. With -From, the default is the version of kubeadm on the specified host.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6810,7 +6811,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
           <maml:description>
-            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
+            <maml:para>The registry path to take the images from, like kubeadm's --image-repository. If the topology specifies an image repository, the etcd image uses the topology's repository instead. The default is kubeadm's default repository for the Kubernetes version.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6859,7 +6860,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes versions (vX.Y.Z). The default is the newest version that was verified against kubeadm. With -From, the default is the version of kubeadm on that host.</maml:para>
+          <maml:para>The Kubernetes versions (vX.Y.Z) to get the images for. The default is the newest Kubernetes version for which EtcdHa's output has been compared with kubeadm's output. With -From, the default is the version of kubeadm on the specified host.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -6883,7 +6884,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ImageRepository</maml:name>
         <maml:description>
-          <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
+          <maml:para>The registry path to take the images from, like kubeadm's --image-repository. If the topology specifies an image repository, the etcd image uses the topology's repository instead. The default is kubeadm's default repository for the Kubernetes version.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7068,14 +7069,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -7155,14 +7156,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -7255,8 +7256,8 @@
     </command:details>
     <maml:description>
       <maml:para>etcd derives each member ID from the member's peer URLs and the initial-cluster-token. It derives the cluster ID from the member IDs. You can compare the computed IDs with the IDs that etcdctl, the etcd logs and Test-EtcdClusterHealth show.</maml:para>
-      <maml:para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added after bootstrap cannot be computed.</maml:para>
-      <maml:para>You can pipe in a topology or specify a topology file. By default, the cmdlet reads the topology from the staging folder. If the topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either, the cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</maml:para>
+      <maml:para>The cluster ID is fixed when the cluster is bootstrapped, and does not change when members are added or removed. The cmdlet cannot compute the ID of a member that was added after bootstrap.</maml:para>
+      <maml:para>You can pipe in a topology or specify a topology file. If you do neither, the cmdlet reads the topology from the staging folder. If the topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either, the cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -7537,14 +7538,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -7636,14 +7637,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -7754,7 +7755,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Other files are ignored.</maml:para>
+            <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7841,7 +7842,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Other files are ignored.</maml:para>
+          <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8059,14 +8060,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -8158,14 +8159,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -8257,9 +8258,9 @@
       <maml:para>If a host has an SSH host certificate, the cmdlet returns an additional object for the certificate. The CaFingerprint property identifies the CA that signed the certificate. The Principals property lists the hosts that the certificate is valid for. ValidAfter and ValidBefore give its validity period. If the certificate is not accepted, the Problem property gives the reason.</maml:para>
       <maml:para>The KnownHostsLine property holds a line that you can add to known_hosts. For a certificate, this line makes SSH trust the CA, not just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</maml:para>
       <maml:para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</maml:para>
-      <maml:para>The cmdlet opens a separate connection for each key. sshd 9.8 and later temporarily blocks clients that often connect without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</maml:para>
+      <maml:para>The cmdlet opens a separate connection for each key. Since OpenSSH 9.8, sshd temporarily blocks a client that repeatedly connects without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</maml:para>
       <maml:para>If the connection goes through jump hosts, the cmdlet verifies their host keys and logs in to them. It does not log in to the target host.</maml:para>
-      <maml:para>Connection settings are taken from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If the connection settings pin a host key fingerprint, the cmdlet does not read known_hosts. It then reports the key with that fingerprint as Known.</maml:para>
+      <maml:para>The cmdlet takes its SSH settings from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If those settings pin a host key fingerprint, the cmdlet does not read known_hosts. Instead, it reports the key with the pinned fingerprint as Known.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -8597,14 +8598,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -8681,14 +8682,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -8765,14 +8766,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -8862,14 +8863,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -9023,7 +9024,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9107,7 +9108,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9232,10 +9233,10 @@
     <maml:description>
       <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified.</maml:para>
       <maml:para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
-      <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The etcd flags in the manifests can be written in any syntax. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
+      <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form, such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
       <maml:para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run Install-EtcdCluster -WhatIf.</maml:para>
       <maml:para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
-      <maml:para>The cmdlet refuses to import stacked etcd, because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</maml:para>
+      <maml:para>The cmdlet refuses to import stacked etcd (etcd that kubeadm runs on the control plane nodes), because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
       <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster.</maml:para>
@@ -9248,7 +9249,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the path of its file, for a cluster whose staging folder is missing or (with -Refresh) outdated. The cmdlet uses its SSH settings to reach the hosts.</maml:para>
+            <maml:para>The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -9271,7 +9272,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9379,7 +9380,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>SshTarget</maml:name>
           <maml:description>
-            <maml:para>One host of the cluster, as [user@]host[:port] or an object from New-EtcdSshTarget.</maml:para>
+            <maml:para>The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
           <dev:type>
@@ -9391,7 +9392,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to create. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9411,6 +9412,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>detected on the hosts</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Name</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster in tables and reports. The default is the list of member names.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IncludeCaKey</maml:name>
@@ -9499,7 +9512,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>SshTarget</maml:name>
         <maml:description>
-          <maml:para>One host of the cluster, as [user@]host[:port] or an object from New-EtcdSshTarget.</maml:para>
+          <maml:para>The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
         <dev:type>
@@ -9511,7 +9524,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the path of its file, for a cluster whose staging folder is missing or (with -Refresh) outdated. The cmdlet uses its SSH settings to reach the hosts.</maml:para>
+          <maml:para>The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -9535,7 +9548,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder to create. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9555,6 +9568,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>detected on the hosts</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>The name of the cluster in tables and reports. The default is the list of member names.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>IncludeCaKey</maml:name>
@@ -10189,7 +10214,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token. Such data is always used. No data is ever deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception: if the IDs match and the topology has a unique initial-cluster-token, the member uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -10252,7 +10277,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Continues even if restarting a member makes the cluster lose its quorum, as in a single-member cluster. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10311,14 +10336,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -10372,7 +10397,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token. Such data is always used. No data is ever deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception: if the IDs match and the topology has a unique initial-cluster-token, the member uses the data regardless of this parameter. Data is never deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -10432,7 +10457,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+          <maml:para>Continues even if restarting a member makes the cluster lose its quorum, as in a single-member cluster. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10492,14 +10517,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -10695,14 +10720,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -10816,14 +10841,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -10880,7 +10905,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The etcd image on one host.</maml:para>
+          <maml:para>The result of pulling the etcd image on one host.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10979,7 +11004,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11050,14 +11075,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -11123,7 +11148,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11195,14 +11220,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -11386,7 +11411,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11457,14 +11482,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -11554,7 +11579,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11626,14 +11651,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -12073,8 +12098,8 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</maml:para>
-      <maml:para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. Syncing a log entry (WalFsync) may take 10 ms. Committing a database batch (BackendCommit) may take 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give etcd a faster, dedicated disk.</maml:para>
-      <maml:para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). A round trip to another member (PeerRoundTrip) may take 150 ms. The limits per 15 minutes are 4 leader changes and 5 failed writes. The limit for the database size (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. The numbers of pending writes and slow requests have no limit, but they should not grow over time.</maml:para>
+      <maml:para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. The limit for syncing a log entry (WalFsync) is 10 ms. The limit for committing a database batch (BackendCommit) is 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give etcd a faster, dedicated disk.</maml:para>
+      <maml:para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). The limit for a round trip to another member (PeerRoundTrip) is 150 ms. In 15 minutes, at most 4 leader changes and 5 failed writes are acceptable. The limit for the database size (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. Pending writes and slow requests have no limit, but their counts should not grow over time.</maml:para>
       <maml:para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes. To measure the current performance instead, specify a measuring period with -Interval.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
@@ -12096,7 +12121,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Interval</maml:name>
           <maml:description>
-            <maml:para>How long to measure. By default, the values cover the time since etcd started. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to measure etcd's performance. Specify a duration such as 90s or 5m, or a number of seconds. By default, the reported metrics cover the whole time since etcd started.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -12156,14 +12181,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -12195,7 +12220,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Interval</maml:name>
         <maml:description>
-          <maml:para>How long to measure. By default, the values cover the time since etcd started. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to measure etcd's performance. Specify a duration such as 90s or 5m, or a number of seconds. By default, the reported metrics cover the whole time since etcd started.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -12255,14 +12280,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -12851,14 +12876,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -12924,14 +12949,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -13069,14 +13094,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -13142,14 +13167,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -13708,7 +13733,7 @@
     <maml:description>
       <maml:para>For each member, the cmdlet writes MEMBER/kubeadmcfg.yaml, where MEMBER is the member's name. The file has the content that the kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
       <maml:para>The cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. If you did not specify a token yourself and the staging folder already has one, the cmdlet keeps the folder's token.</maml:para>
-      <maml:para>The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that it uses the same token.</maml:para>
+      <maml:para>Each output object contains the topology, including the saved initial-cluster-token. Pipe the output to the next installation cmdlet, so that all installation steps use the same token.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13740,14 +13765,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -13813,14 +13838,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -13902,7 +13927,7 @@
         <maml:title>---------- Example 3: Write the format that the kubeadm HA etcd guide used until 2022 ----------</maml:title>
         <dev:code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath ./old-page</dev:code>
         <dev:remarks>
-          <maml:para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output with files that were created from the old guide.</maml:para>
+          <maml:para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output with files that someone created by following an older version of that guide.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -13953,7 +13978,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="none">
           <maml:name>Name</maml:name>
           <maml:description>
-            <maml:para>The name of the member and its node: a lowercase RFC 1123 subdomain, such as infra0.</maml:para>
+            <maml:para>The name of the etcd member, such as infra0. The name is also used as kubeadm's node name, so it must be a valid lowercase DNS name (RFC 1123 subdomain).</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14088,7 +14113,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="none">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>The name of the member and its node: a lowercase RFC 1123 subdomain, such as infra0.</maml:para>
+          <maml:para>The name of the etcd member, such as infra0. The name is also used as kubeadm's node name, so it must be a valid lowercase DNS name (RFC 1123 subdomain).</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14322,7 +14347,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="ComputerName">
           <maml:name>HostName</maml:name>
           <maml:description>
-            <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. The form user@host:port is also accepted; -UserName and -Port take precedence over it.</maml:para>
+            <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. You can also specify user@host:port. In that case, -UserName and -Port override the user and the port in that string.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -14334,7 +14359,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Port</maml:name>
           <maml:description>
-            <maml:para>The SSH port, from 1 to 65535. The default comes from the topology, then the SSH configuration, and is otherwise 22.</maml:para>
+            <maml:para>The SSH port, from 1 to 65535. If you omit this parameter, the port is taken from the topology or else from the OpenSSH configuration file. If neither sets a port, port 22 is used.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -14346,7 +14371,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>UserName</maml:name>
           <maml:description>
-            <maml:para>The user to log in as: root, or a user who can use sudo. The default comes from the topology, then the SSH configuration, and is otherwise the current user.</maml:para>
+            <maml:para>The user to log in as: root, or a user who can use sudo. If you omit this parameter, the user is taken from the topology or else from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14370,7 +14395,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificateFile</maml:name>
           <maml:description>
-            <maml:para>The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.</maml:para>
+            <maml:para>The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as KEYFILE-cert.pub, because such a certificate is tried automatically.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -14382,7 +14407,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IdentitiesOnly</maml:name>
           <maml:description>
-            <maml:para>Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after a few failed keys.</maml:para>
+            <maml:para>Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch for hosts that disconnect after a few rejected keys.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -14434,7 +14459,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HostKeyFingerprint</maml:name>
           <maml:description>
-            <maml:para>The host key's fingerprint, SHA256:…, as ssh-keygen -lf prints it. Implies the policy Pinned.</maml:para>
+            <maml:para>The fingerprint that the host key must have, in the format that ssh-keygen -lf prints (SHA256:…). This parameter sets the host key policy to Pinned.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14511,7 +14536,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The user name and password to log in with. The password is tried once, after the keys. It is also used for sudo, unless you specify -SudoPassword.</maml:para>
+            <maml:para>The user name and password for the SSH login. The SSH keys are tried first, and the password is then tried once. The password is also used for sudo, unless you specify -SudoPassword.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -14562,7 +14587,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="ComputerName">
         <maml:name>HostName</maml:name>
         <maml:description>
-          <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. The form user@host:port is also accepted; -UserName and -Port take precedence over it.</maml:para>
+          <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. You can also specify user@host:port. In that case, -UserName and -Port override the user and the port in that string.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -14574,7 +14599,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Port</maml:name>
         <maml:description>
-          <maml:para>The SSH port, from 1 to 65535. The default comes from the topology, then the SSH configuration, and is otherwise 22.</maml:para>
+          <maml:para>The SSH port, from 1 to 65535. If you omit this parameter, the port is taken from the topology or else from the OpenSSH configuration file. If neither sets a port, port 22 is used.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -14586,7 +14611,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>UserName</maml:name>
         <maml:description>
-          <maml:para>The user to log in as: root, or a user who can use sudo. The default comes from the topology, then the SSH configuration, and is otherwise the current user.</maml:para>
+          <maml:para>The user to log in as: root, or a user who can use sudo. If you omit this parameter, the user is taken from the topology or else from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14610,7 +14635,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificateFile</maml:name>
         <maml:description>
-          <maml:para>The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.</maml:para>
+          <maml:para>The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as KEYFILE-cert.pub, because such a certificate is tried automatically.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -14622,7 +14647,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>IdentitiesOnly</maml:name>
         <maml:description>
-          <maml:para>Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after a few failed keys.</maml:para>
+          <maml:para>Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch for hosts that disconnect after a few rejected keys.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -14670,7 +14695,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HostKeyFingerprint</maml:name>
         <maml:description>
-          <maml:para>The host key's fingerprint, SHA256:…, as ssh-keygen -lf prints it. Implies the policy Pinned.</maml:para>
+          <maml:para>The fingerprint that the host key must have, in the format that ssh-keygen -lf prints (SHA256:…). This parameter sets the host key policy to Pinned.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14742,7 +14767,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The user name and password to log in with. The password is tried once, after the keys. It is also used for sudo, unless you specify -SudoPassword.</maml:para>
+          <maml:para>The user name and password for the SSH login. The SSH keys are tried first, and the password is then tried once. The password is also used for sudo, unless you specify -SudoPassword.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -14908,14 +14933,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -14969,14 +14994,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -15127,7 +15152,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest version that was verified against kubeadm.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15301,7 +15326,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+            <maml:para>Makes all cmdlets connect to etcd's ports through an SSH tunnel to each member's host, instead of directly.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -15336,7 +15361,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
+            <maml:para>Specifies the format of the kubelet's configuration. With Auto (the default), the kubelet version on the host determines the format. With ConfigFile, EtcdHa writes a KubeletConfiguration file, as for Kubernetes 1.27 and later. With Flags113, Flags115 or Flags123, EtcdHa writes the kubelet flags of Kubernetes 1.13, 1.15 or 1.23 to the systemd drop-in.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15355,7 +15380,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CgroupDriver</maml:name>
           <maml:description>
-            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+            <maml:para>The kubelet's cgroup driver: systemd or cgroupfs. The container runtime must use the same driver.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15367,7 +15392,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ContainerRuntimeEndpoint</maml:name>
           <maml:description>
-            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+            <maml:para>The socket of the container runtime, as a unix:// URL. You need this parameter only if a host has several container runtimes.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15415,7 +15440,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExtraEnv</maml:name>
           <maml:description>
-            <maml:para>Extra environment variables for the etcd container. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.</maml:para>
+            <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdEnvironmentVariable[]</command:parameterValue>
           <dev:type>
@@ -15602,7 +15627,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest version that was verified against kubeadm.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15776,7 +15801,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+            <maml:para>Makes all cmdlets connect to etcd's ports through an SSH tunnel to each member's host, instead of directly.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -15811,7 +15836,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
+            <maml:para>Specifies the format of the kubelet's configuration. With Auto (the default), the kubelet version on the host determines the format. With ConfigFile, EtcdHa writes a KubeletConfiguration file, as for Kubernetes 1.27 and later. With Flags113, Flags115 or Flags123, EtcdHa writes the kubelet flags of Kubernetes 1.13, 1.15 or 1.23 to the systemd drop-in.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15830,7 +15855,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CgroupDriver</maml:name>
           <maml:description>
-            <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+            <maml:para>The kubelet's cgroup driver: systemd or cgroupfs. The container runtime must use the same driver.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15842,7 +15867,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ContainerRuntimeEndpoint</maml:name>
           <maml:description>
-            <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+            <maml:para>The socket of the container runtime, as a unix:// URL. You need this parameter only if a host has several container runtimes.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15890,7 +15915,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExtraEnv</maml:name>
           <maml:description>
-            <maml:para>Extra environment variables for the etcd container. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.</maml:para>
+            <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdEnvironmentVariable[]</command:parameterValue>
           <dev:type>
@@ -16066,7 +16091,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest version that was verified against kubeadm.</maml:para>
+          <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16234,7 +16259,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Makes every command reach etcd's ports through the SSH connection of each host.</maml:para>
+          <maml:para>Makes all cmdlets connect to etcd's ports through an SSH tunnel to each member's host, instead of directly.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16270,7 +16295,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Generation</maml:name>
         <maml:description>
-          <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
+          <maml:para>Specifies the format of the kubelet's configuration. With Auto (the default), the kubelet version on the host determines the format. With ConfigFile, EtcdHa writes a KubeletConfiguration file, as for Kubernetes 1.27 and later. With Flags113, Flags115 or Flags123, EtcdHa writes the kubelet flags of Kubernetes 1.13, 1.15 or 1.23 to the systemd drop-in.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
         <dev:type>
@@ -16282,7 +16307,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CgroupDriver</maml:name>
         <maml:description>
-          <maml:para>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</maml:para>
+          <maml:para>The kubelet's cgroup driver: systemd or cgroupfs. The container runtime must use the same driver.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16294,7 +16319,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ContainerRuntimeEndpoint</maml:name>
         <maml:description>
-          <maml:para>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</maml:para>
+          <maml:para>The socket of the container runtime, as a unix:// URL. You need this parameter only if a host has several container runtimes.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16342,7 +16367,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ExtraEnv</maml:name>
         <maml:description>
-          <maml:para>Extra environment variables for the etcd container. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.</maml:para>
+          <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdEnvironmentVariable[]</command:parameterValue>
         <dev:type>
@@ -16450,7 +16475,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificateFile</maml:name>
         <maml:description>
-          <maml:para>The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.</maml:para>
+          <maml:para>The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as KEYFILE-cert.pub, because such a certificate is tried automatically.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -16462,7 +16487,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>IdentitiesOnly</maml:name>
         <maml:description>
-          <maml:para>Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after a few failed keys.</maml:para>
+          <maml:para>Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch for hosts that disconnect after a few rejected keys.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16558,7 +16583,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowWeakAlgorithms</maml:name>
         <maml:description>
-          <maml:para>Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak algorithm is negotiated.</maml:para>
+          <maml:para>Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the lowest priority. A warning appears if a connection uses one of them.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16674,7 +16699,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MinimumFreePercent</maml:name>
           <maml:description>
-            <maml:para>The minimum percentage of free space in a database for it to be defragmented.</maml:para>
+            <maml:para>The percentage of a member's database that must be free space before the cmdlet defragments the database.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -16686,7 +16711,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MinimumFree</maml:name>
           <maml:description>
-            <maml:para>The minimum free space in a database, in bytes, for it to be defragmented.</maml:para>
+            <maml:para>The free space, in bytes, that a member's database must have before the cmdlet defragments the database.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int64</command:parameterValue>
           <dev:type>
@@ -16792,14 +16817,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -16853,7 +16878,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MinimumFreePercent</maml:name>
         <maml:description>
-          <maml:para>The minimum percentage of free space in a database for it to be defragmented.</maml:para>
+          <maml:para>The percentage of a member's database that must be free space before the cmdlet defragments the database.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -16865,7 +16890,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MinimumFree</maml:name>
         <maml:description>
-          <maml:para>The minimum free space in a database, in bytes, for it to be defragmented.</maml:para>
+          <maml:para>The free space, in bytes, that a member's database must have before the cmdlet defragments the database.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int64</command:parameterValue>
         <dev:type>
@@ -16973,14 +16998,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -17104,7 +17129,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+            <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -17153,7 +17178,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+          <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17362,14 +17387,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -17495,14 +17520,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -18000,14 +18025,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -18145,14 +18170,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -18542,10 +18567,10 @@
     <maml:description>
       <maml:para>The cmdlet removes the member from the cluster and adds it again. The member then copies the data from the other members. Its old data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</maml:para>
       <maml:para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If a member is down but still has its data, start the member instead of repairing it.</maml:para>
-      <maml:para>The cmdlet repairs a healthy member only if the member's data differs from the data that a majority of the members have (see Compare-EtcdData). After such a repair, the cmdlet clears etcd's Corrupt alarm.</maml:para>
+      <maml:para>The cmdlet refuses to repair a healthy member, unless that member's data differs from the data of the majority (see Compare-EtcdData). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</maml:para>
       <maml:para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new host.</maml:para>
-      <maml:para>The Topology property of the returned object contains the new topology. Afterwards, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers.</maml:para>
+      <maml:para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated topology is in the Topology property of the object that this cmdlet returns.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_ReplaceHost.</maml:para>
     </maml:description>
@@ -18586,7 +18611,7 @@
             <maml:name>EtcdSshTarget</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current SSH settings, with the new address if one is given</dev:defaultValue>
+          <dev:defaultValue>the member's current SSH settings, with the address from -Address if specified</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CatchUpTimeout</maml:name>
@@ -18625,7 +18650,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -18702,14 +18727,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -18782,7 +18807,7 @@
           <maml:name>EtcdSshTarget</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the current SSH settings, with the new address if one is given</dev:defaultValue>
+        <dev:defaultValue>the member's current SSH settings, with the address from -Address if specified</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CatchUpTimeout</maml:name>
@@ -18823,7 +18848,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -18895,14 +18920,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -19041,7 +19066,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the restart.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19112,14 +19137,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -19173,7 +19198,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the restart.</maml:para>
+          <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19245,14 +19270,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -19440,7 +19465,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19451,7 +19476,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19618,7 +19643,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19629,7 +19654,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19785,7 +19810,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19977,7 +20002,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowForeignSnapshot</maml:name>
         <maml:description>
-          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
+          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19989,7 +20014,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOldRevision</maml:name>
         <maml:description>
-          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
+          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20230,7 +20255,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -20307,14 +20332,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -20391,7 +20416,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -20468,14 +20493,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -20565,7 +20590,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -20637,14 +20662,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -20843,14 +20868,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -20964,14 +20989,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -21170,14 +21195,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -21303,14 +21328,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -21416,11 +21441,11 @@
     <maml:description>
       <maml:para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm on one member makes every endpoint unhealthy.</maml:para>
       <maml:para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the Raft term and index, and the database size.</maml:para>
-      <maml:para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the database quota and the storage version. If a server does not support alarms, its row shows no alarms.</maml:para>
+      <maml:para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an etcd version does not support alarms, the row shows no alarms.</maml:para>
       <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</maml:para>
-      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -CommandTimeout. If the login exceeds that timeout and you specified -Wait, the login continues during the next health check attempt.</maml:para>
+      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -CommandTimeout. With -Wait, an SSH login that exceeds -CommandTimeout is not aborted. The next health check attempt continues to wait for the same login.</maml:para>
       <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
-      <maml:para>etcd reports its IDs only while its cluster has a leader. A single member that is left over from an older, larger cluster cannot elect a leader. The row of such a member therefore shows no IDs.</maml:para>
+      <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
       <maml:para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry date.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
@@ -21589,14 +21614,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -21628,7 +21653,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every endpoint is healthy.</maml:para>
+            <maml:para>Makes the cmdlet return a single Boolean instead of one result per endpoint. The value is $true if every endpoint is healthy.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21785,14 +21810,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -21824,7 +21849,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every endpoint is healthy.</maml:para>
+          <maml:para>Makes the cmdlet return a single Boolean instead of one result per endpoint. The value is $true if every endpoint is healthy.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21980,14 +22005,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -22129,7 +22154,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>Returns only the endpoints of these members, and endpoints that belong to no member. Wildcards are allowed.</maml:para>
+            <maml:para>Limits the output to the etcd endpoints of the specified members. Endpoints that belong to no member are always included. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22228,7 +22253,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and every endpoint is Ok.</maml:para>
+            <maml:para>Returns a single Boolean instead of one result per etcd endpoint. The value is $true if every control plane host was inspected and every endpoint has the state Ok.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22239,7 +22264,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>Returns only the endpoints of these members, and endpoints that belong to no member. Wildcards are allowed.</maml:para>
+            <maml:para>Limits the output to the etcd endpoints of the specified members. Endpoints that belong to no member are always included. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22338,7 +22363,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and every endpoint is Ok.</maml:para>
+          <maml:para>Returns a single Boolean instead of one result per etcd endpoint. The value is $true if every control plane host was inspected and every endpoint has the state Ok.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -22350,7 +22375,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>Returns only the endpoints of these members, and endpoints that belong to no member. Wildcards are allowed.</maml:para>
+          <maml:para>Limits the output to the etcd endpoints of the specified members. Endpoints that belong to no member are always included. Wildcards are allowed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -22450,7 +22475,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One row of a report that compares the etcd endpoints of a Kubernetes control plane with the topology's members. A row describes either an endpoint in the control plane's configuration, or a member that is missing from that configuration. A row has no Member property. If you pipe a row to another cmdlet, that cmdlet therefore works on the whole cluster, not on one member.</maml:para>
+          <maml:para>One result of comparing the etcd endpoints of a Kubernetes control plane with the topology's members. The object describes either a configured endpoint, or a member that is missing from the configuration. The object has no Member property, so piping it to another cmdlet selects the whole cluster instead of one member.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -22558,7 +22583,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
+            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That parameter decides what happens to old etcd data that an earlier member left on a host. If you specify MoveAside or Adopt, Test-EtcdHost does not report an error for old data that the installation would rename (MoveAside) or reuse (Adopt).</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22645,14 +22670,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -22711,7 +22736,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
+            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That parameter decides what happens to old etcd data that an earlier member left on a host. If you specify MoveAside or Adopt, Test-EtcdHost does not report an error for old data that the installation would rename (MoveAside) or reuse (Adopt).</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22787,14 +22812,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -22850,7 +22875,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
+          <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That parameter decides what happens to old etcd data that an earlier member left on a host. If you specify MoveAside or Adopt, Test-EtcdHost does not report an error for old data that the installation would rename (MoveAside) or reuse (Adopt).</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -22934,14 +22959,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -23116,14 +23141,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23214,14 +23239,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23313,14 +23338,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -23512,14 +23537,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23630,14 +23655,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23741,14 +23766,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -24323,7 +24348,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24334,7 +24359,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if no check found an error.</maml:para>
+            <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24444,7 +24469,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24455,7 +24480,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if no check found an error.</maml:para>
+            <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24565,7 +24590,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
-          <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
+          <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24577,7 +24602,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if no check found an error.</maml:para>
+          <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25146,14 +25171,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -25279,14 +25304,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -25467,14 +25492,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -25576,14 +25601,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -25696,7 +25721,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+            <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25757,7 +25782,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the file. Wildcards are not expanded.</maml:para>
+          <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26146,10 +26171,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies the keys and certificates to the member's host together. etcd needs no restart, because it reloads these files for each new connection.</maml:para>
+      <maml:para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies all of these files to the member's host in one step. etcd needs no restart, because it reloads the files for each new connection.</maml:para>
       <maml:para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate. The cmdlet also verifies that all previously healthy members are still healthy. If the renewal fails for one member, the remaining members are not changed.</maml:para>
       <maml:para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the command again.</maml:para>
-      <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also checks the source addresses from which each host connects to the other members. It refuses a host if one of these addresses would be missing from the host's new peer certificate.</maml:para>
+      <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also refuses a host that connects to other members from an IP address that the host's new peer certificate would not list.</maml:para>
       <maml:para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with Import-EtcdCertificate. The second run copies the certificates to the hosts.</maml:para>
       <maml:para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the cmdlet reports an error but still updates the other hosts. If the topology lists no control plane hosts, the cmdlet warns that it did not check the API servers' client certificate.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
@@ -26197,7 +26222,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AddSan</maml:name>
           <maml:description>
-            <maml:para>IP addresses and DNS names to add to the members' server and peer certificates, in addition to those in the topology.</maml:para>
+            <maml:para>IP addresses and DNS names to add as SANs to the members' server and peer certificates. The SANs that the topology specifies are kept.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -26209,7 +26234,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyAlgorithm</maml:name>
           <maml:description>
-            <maml:para>A new key algorithm for all certificates except the CA, such as ECDSA-P256.</maml:para>
+            <maml:para>The key algorithm for the renewed certificates, such as ECDSA-P256. The CA's key is not changed.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Rsa2048</command:parameterValue>
@@ -26228,7 +26253,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the members to be healthy after each renewal. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the members to be healthy after the cmdlet has renewed one member's certificates. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26288,14 +26313,14 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -26373,7 +26398,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AddSan</maml:name>
         <maml:description>
-          <maml:para>IP addresses and DNS names to add to the members' server and peer certificates, in addition to those in the topology.</maml:para>
+          <maml:para>IP addresses and DNS names to add as SANs to the members' server and peer certificates. The SANs that the topology specifies are kept.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -26385,7 +26410,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyAlgorithm</maml:name>
         <maml:description>
-          <maml:para>A new key algorithm for all certificates except the CA, such as ECDSA-P256.</maml:para>
+          <maml:para>The key algorithm for the renewed certificates, such as ECDSA-P256. The CA's key is not changed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdKeyAlgorithm</command:parameterValue>
         <dev:type>
@@ -26397,7 +26422,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the members to be healthy after each renewal. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the members to be healthy after the cmdlet has renewed one member's certificates. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -26457,14 +26482,14 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a name</dev:defaultValue>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -26696,7 +26721,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait at each of three points in the CA rotation. The cmdlet waits until a member can be restarted safely. It waits for the cluster to become healthy after that restart. It also waits for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26828,7 +26853,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait at each of three points in the CA rotation. The cmdlet waits until a member can be restarted safely. It waits for the cluster to become healthy after that restart. It also waits for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -27009,7 +27034,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait at each of three points in the CA rotation. The cmdlet waits until a member can be restarted safely. It waits for the cluster to become healthy after that restart. It also waits for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -27283,7 +27308,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -27478,7 +27503,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -27592,7 +27617,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
           <maml:description>
-            <maml:para>Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
+            <maml:para>Rolls back an unfinished upgrade or downgrade. At least one member must still run the original etcd version, as is the case after -HoldLast or after a failure. To roll back a downgrade, the cmdlet needs a record of that downgrade, either in etcd or in the staging folder. If there is no such record, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27638,7 +27663,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -27776,7 +27801,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
         <maml:description>
-          <maml:para>Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
+          <maml:para>Rolls back an unfinished upgrade or downgrade. At least one member must still run the original etcd version, as is the case after -HoldLast or after a failure. To roll back a downgrade, the cmdlet needs a record of that downgrade, either in etcd or in the staging folder. If there is no such record, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27848,7 +27873,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See Install-EtcdCluster. Nothing is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For details, see Install-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>

@@ -133,7 +133,7 @@ public sealed class ViewTests : IDisposable
     {
         string shown = Show(new EtcdPlan
         {
-            Topology = Topology,
+            Topology = Topology with { ImageTag = "3.5.33-0" },
             StagingPath = "/s",
             CreatedAt = DateTimeOffset.UnixEpoch,
             KeepsQuorum = true,
@@ -151,7 +151,7 @@ public sealed class ViewTests : IDisposable
         Assert.Equal(
             """
             cluster
-              image: registry.k8s.io/etcd:3.5.24-0
+              image: registry.k8s.io/etcd:3.5.33-0
               data: /var/lib/etcd
               staging folder: /s
 

@@ -23,8 +23,8 @@ internal static class NextStartRule
             ?? ForceNewCluster(hostName, topology, member, host);
 
     /// <summary>
-    /// Returns an error if a member could not safely start with a new manifest from the topology, or with replaced data. Returns null if
-    /// the start is safe.
+    /// Checks a host before its etcd manifest or data is replaced. Returns an error if the host's kubelet belongs to a Kubernetes node, or
+    /// if the data directory is unavailable. Otherwise, returns null.
     /// </summary>
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);

@@ -101,8 +101,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // The SSH connection to this host is closed before the cmdlet ends, so the host's journal cannot record the outcome of the whole
-        // cmdlet. Give the host its own HostRun, so that its journal records only whether the certificates were copied to this host.
+        // The journal on this host records only the result of this copy, because the connection closes before the cmdlet ends. The result
+        // starts as failed, and changes to completed after the last step.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(

@@ -5,7 +5,6 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

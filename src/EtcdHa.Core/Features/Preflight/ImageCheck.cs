@@ -87,7 +87,7 @@ internal static class ImageCheck
                 "Run Install-EtcdImage to pull the image in advance."),
             [not "no-tool" and var code, var output] => Warn(
                 kind,
-                $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
+                $"{absent}, and a test connection to the registry {host}:{port} failed ({ReachabilityCheck.DescribeFailure(code, output)})",
                 $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. "
                 + $"If the pull fails, {remedy}."),
             _ => Warn(

@@ -3,6 +3,9 @@ using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Features.Maintenance;
+using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
@@ -55,9 +58,8 @@ public sealed class RecoveryOptionsTests
     public async Task A_restore_option_names_the_unreachable_hosts_and_leaves_out_only_a_minority(string unreachable, bool isLeftOut)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
-        await using var hosts = new ClusterHosts(cluster.Ssh, member => unreachable.Contains(member.Name, StringComparison.Ordinal)
-            ? throw new EtcdSshException(EtcdError.SshHostUnreachable, member.Address, "", "", "")
-            : new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
+        await using var hosts = new ClusterHosts(
+            new Partitioned(cluster, unreachable), member => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
         var snapshot = new EtcdSnapshot
         {
             Path = "/backup.db",
@@ -71,5 +73,13 @@ public sealed class RecoveryOptionsTests
 
         Wording.Mentions(restore.Description, unreachable);
         Assert.Equal(isLeftOut, restore.Command.Contains("-LostMember " + unreachable, StringComparison.Ordinal));
+    }
+
+    private sealed class Partitioned(TestCluster cluster, string unreachable) : ISshConnector
+    {
+        public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+            => unreachable.Contains(cluster.Topology.Members.First(m => m.Address == target.HostName).Name, StringComparison.Ordinal)
+                ? Task.FromException<ISshTransport>(new EtcdSshException(EtcdError.SshHostUnreachable, target.HostName, "timed out", "", ""))
+                : cluster.Ssh.ConnectAsync(target, cancellationToken);
     }
 }

@@ -184,7 +184,7 @@ public sealed class ClusterStatusTests
     public void A_topology_that_differs_from_the_member_list_names_the_refresh()
     {
         Wording.Mentions(Summary(last => last with { Member = null }), "Import-EtcdCluster -Refresh");
-        Assert.DoesNotContain("-Etcd", Summary(last => last), StringComparison.Ordinal);
+        Assert.DoesNotContain("-Refresh", Summary(last => last), StringComparison.Ordinal);
     }
 
     internal static EtcdClusterStatus Status(string members, string? name = null)

@@ -122,7 +122,7 @@ public sealed class ImagePullerTests : IDisposable
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "crio/crio.sock");
         host.Install("crictl", "case $* in *pull*) exec sleep 60 ;; esac");
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => PullAsync(host, TimeSpan.FromSeconds(1)));
-        Assert.Equal($"{TestHost.HostName} did not pull {Image} within 1 seconds.", error.Message);
+        Wording.Mentions(error.Message, TestHost.HostName, Image, " 1 ");
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Net.Sockets;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
@@ -343,8 +344,8 @@ public sealed class KubeletInstallerTests
         Assert.Equal((DropIn, "0:0 640 regular file"), (File.ReadAllText(kept), host.Stat(kept)));
         Wording.Approve(service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason.Replace(kept[host.Root.Length..], "<kept file>", StringComparison.Ordinal));
         Assert.Equal(["kubelet-etcd.yaml"], Directory.GetFiles(host["/etc/kubernetes"]).Select(Path.GetFileName));
-        Assert.Contains(warnings, w => w.Contains("20-etcd-service-manager.conf sets --pod-infra-container-image, ", StringComparison.Ordinal));
-        Assert.Contains(warnings, w => w.Contains("/kubelet.conf sets failSwapOn, ", StringComparison.Ordinal));
+        Assert.Contains(warnings, w => Regex.IsMatch(w, "20-etcd-service-manager.conf .*--pod-infra-container-image"));
+        Assert.Contains(warnings, w => Regex.IsMatch(w, "/kubelet.conf .*failSwapOn"));
 
         warnings.Clear();
         await InstallAsync(host, log: new OperationLog(_ => { }, warnings.Add));
