@@ -12,34 +12,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [LabFact]
-    public async Task A_member_is_added_and_another_is_removed_and_no_write_fails()
-    {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
-        using LabSession session = Begin(hosts.Take(3), out string staging);
-        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
-
-        RequireWhatIf(session, $"Add-EtcdMember infra3={hosts[3].Address}", "promote-learner", hosts);
-        EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
-        hosts[0].Root("pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log | head -n 1) > /run/etcd.log 2>&1");
-        EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member infra0");
-
-        // An etcd that is removed while it runs fails the requests that it has accepted. An etcd that is stopped first finishes them.
-        string log = hosts[0].Root("cat /run/etcd.log");
-        Assert.DoesNotContain("permanently removed", log, StringComparison.Ordinal);
-        Assert.Contains("received signal", log, StringComparison.Ordinal);
-
-        Assert.Equal((EtcdMembershipStatus.Joined, 4, 4), (joined.Status, joined.Voters, joined.Serving));
-        Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Serving));
-        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
-        Assert.Equal(["infra1", "infra2", "infra3"], left.Topology.Members.Select(m => m.Name));
-
-        // The removed member had the CA key (K8).
-        Assert.Equal(EtcdTopology.NoCaKeyHost, left.Topology.CaKeyHost);
-        hosts[0].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
-        Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-    }
-
-    [LabFact]
     [Soak]
     public async Task A_member_that_was_stopped_for_its_removal_is_started_again_when_another_member_fails()
     {
@@ -86,6 +58,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts.Take(1), out string staging);
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0]], staging);
 
+        RequireWhatIf(session, $"Add-EtcdMember infra1={hosts[1].Address}", "promote-learner", [hosts[0], hosts[1]]);
         foreach (LabHost host in hosts.Skip(1))
         {
             session.Set("new", $"{host.Name}={host.Address}");

@@ -25,21 +25,29 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
     }
 
     [LabFact]
-    [Soak]
-    public void Add_and_remove_a_member()
+    public async Task Add_and_remove_a_member()
     {
         Install();
         using IDisposable apiServer = StartApiServer();
         using RunbookRun runbook = Open("add-remove-member.md");
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([Members[0], Members[2]], Workstation.Staging);
 
         runbook.RunUntil("the cluster has four members");
         RequireCluster([.. Members, Spare]);
         RequireApiServerUses([.. Members, Spare]);
+        Members[1].Root("pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log | head -n 1) > /run/etcd.log 2>&1");
 
         runbook.RunToEnd();
         RequireCluster([Members[0], Members[2], Spare]);
         RequireApiServerUses([Members[0], Members[2], Spare]);
-        Assert.Empty(Members[1].Root("pgrep -x etcd || :"));
+        Members[1].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
+        Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
+
+        // An etcd that is removed while it runs fails the requests that it has accepted. An etcd that is stopped first finishes them.
+        string log = Members[1].Root("cat /run/etcd.log");
+        Assert.DoesNotContain("permanently removed", log, StringComparison.Ordinal);
+        Assert.Contains("received signal", log, StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -60,10 +68,11 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
 
     [LabFact]
     [Soak]
-    public void Upgrade_and_roll_back()
+    public async Task Upgrade_and_roll_back()
     {
         Install("-ImageTag 3.5.16-0");
         using RunbookRun runbook = Open("upgrade.md");
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Members, Workstation.Staging);
 
         runbook.RunUntil("one member has the old version");
         Assert.Equal(["3.5.16", "3.5.30", "3.5.30"], Versions());
@@ -74,6 +83,7 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
         runbook.RunToEnd();
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Versions());
         RequireCluster(Members);
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
 
         IEnumerable<string> Versions() => Members.Select(host => host.Ctl("ctl endpoint status").Split(", ")[2]).Order();
     }

@@ -38,12 +38,12 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(2, Directory.GetFiles(staging, "snapshot-*.db").Length);
     }
 
-    [LabTheory]
+    // The upgrade runbook covers the change to a newer patch release.
+    [LabFact]
     [Soak]
-    [InlineData("3.5.16", "3.5.30")]
-    [InlineData("3.5.30", "3.5.16")]
-    public async Task Fault63_Another_patch_with_the_last_member_held_can_go_back_and_no_write_fails(string from, string to)
+    public async Task Fault63_A_held_change_to_an_older_patch_release_can_be_undone_and_no_write_fails()
     {
+        (string from, string to) = ("3.5.30", "3.5.16");
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, $"-KubernetesVersion v1.31.14 -ImageTag {from}-0", out string staging);
         await using (ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging))
