@@ -20,8 +20,9 @@ internal static class HostCredentials
     /// Returns an etcd client certificate and key from the first host that has them; null if no host has them. Unreachable hosts are
     /// skipped.
     /// </summary>
+    /// <param name="only">The name of the only certificate to accept; null to accept any client certificate.</param>
     public static async Task<EtcdClientCredentials?> FindAsync(
-        ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
+        ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken, string? only = null)
     {
         // First, look for client credentials on the hosts that already have an open SSH connection. Query these hosts one at a time. A
         // parallel search would cancel the remaining queries after the first success, and canceling a query closes that host's SSH
@@ -55,7 +56,7 @@ internal static class HostCredentials
             try
             {
                 HostSession session = await hosts.OpenAsync(member, token);
-                return await ReadAsync(session, CertificateFile.OfMember(topology.CertificatesDirectory, null), token);
+                return await ReadAsync(session, CertificateFile.OfMember(topology.CertificatesDirectory, null), token, only);
             }
             catch (Exception e) when (e is EtcdSshException or EtcdHostException or EtcdSudoException or OperationCanceledException)
             {
@@ -69,11 +70,13 @@ internal static class HostCredentials
     /// certificate for which all three files are readable.
     /// </summary>
     /// <param name="files">The paths of the member's certificates.</param>
+    /// <param name="only">The name of the only certificate to accept; null to accept any client certificate.</param>
     public static async Task<EtcdClientCredentials?> ReadAsync(
-        HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken)
+        HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken, string? only = null)
     {
-        IEnumerable<string> pairs = KubeadmCertificates.ClientNames.Select(name => files.First(f => f.Name == name)).Select(
-            f => $"pair {PosixShell.Quote(f.CaPath!)} {PosixShell.Quote(f.Path)} {PosixShell.Quote(f.KeyPath!)}\n");
+        IEnumerable<string> pairs = KubeadmCertificates.ClientNames.Where(name => only is null || name == only)
+            .Select(name => files.First(f => f.Name == name))
+            .Select(f => $"pair {PosixShell.Quote(f.CaPath!)} {PosixShell.Quote(f.Path)} {PosixShell.Quote(f.KeyPath!)}\n");
         const string Function = """
             pair() {
                 [ -r "$1" ] && [ -r "$2" ] && [ -r "$3" ] || return 0

@@ -85,7 +85,7 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
-            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum.HasQuorum == true),
+            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum),
         };
     }
 
@@ -134,26 +134,31 @@ internal static class MemberStatuses
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
     }
 
-    private static string RemedyOf(
-        EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, bool hasQuorum) => state switch
+    private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, EtcdQuorum quorum)
     {
-        EtcdMemberState.Healthy => "",
-        EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
-            + (hasQuorum ? $"permanently, run Repair-EtcdMember -Member {name} -Address <new host>."
-                : "permanently, run Get-EtcdRecoveryOption."),
-        EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
-        EtcdMemberState.Stopped => $"Run Start-EtcdMember -Member {name} to start the member.",
-        EtcdMemberState.CatchingUp => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
-        EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed
-            => $"Run Repair-EtcdMember -Member {name} to finish adding the member, or Remove-EtcdMember -Member {name} to remove it.",
-        EtcdMemberState.Removed
-            => $"Run Repair-EtcdMember -Member {name} to add the member again, or Uninstall-EtcdMember -Member {name} to clean its host.",
-        EtcdMemberState.NotAdded => $"Run Repair-EtcdMember -Member {name} to add the member to the cluster.",
-        EtcdMemberState.DataLost => $"Run Repair-EtcdMember -Member {name} to replace the member's data with a copy from the cluster.",
-        EtcdMemberState.NotInTopology
-            => $"Run Remove-EtcdMember -MemberId {entry!.Id} to remove the member, or Import-EtcdCluster to get a topology that lists it.",
-        _ when host is { IsKubeletRunning: false } => "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.",
-        _ when host is { Manifest: null } => $"Run Install-EtcdCluster -Member {name} to install the missing manifest.",
-        _ => $"Run Test-EtcdHost -Member {name} to find the problem on the host.",
-    };
+        (string repair, string remove) = (OnMember("Repair-EtcdMember"), OnMember("Remove-EtcdMember"));
+        return state switch
+        {
+            EtcdMemberState.Healthy => "",
+            EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
+                + $"permanently, run {(quorum.HasQuorum == true ? $"{repair} -Address <new host>" : Command("Get-EtcdRecoveryOption"))}.",
+            EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
+            EtcdMemberState.Stopped => $"Run {OnMember("Start-EtcdMember")} to start the member.",
+            EtcdMemberState.CatchingUp => $"Run {repair} to promote the learner once it has caught up.",
+            EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed
+                => $"Run {repair} to finish adding the member, or {remove} to remove it.",
+            EtcdMemberState.Removed => $"Run {repair} to add the member again, or {OnMember("Uninstall-EtcdMember")} to clean its host.",
+            EtcdMemberState.NotAdded => $"Run {repair} to add the member to the cluster.",
+            EtcdMemberState.DataLost => $"Run {repair} to replace the member's data with a copy from the cluster.",
+            EtcdMemberState.NotInTopology => $"Run {Command("Remove-EtcdMember", $"-MemberId {entry!.Id}")} to remove the member, "
+                + $"or {Command("Import-EtcdCluster", "-Refresh")} to add it to the topology.",
+            _ when host is { IsKubeletRunning: false } => "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.",
+            _ when host is { Manifest: null } => $"Run {OnMember("Install-EtcdCluster")} to install the missing manifest.",
+            _ => $"Run {OnMember("Test-EtcdHost")} to find the problem on the host.",
+        };
+
+        string Command(string cmdlet, string arguments = "") => CommandText.For(quorum.Topology, cmdlet, arguments);
+
+        string OnMember(string cmdlet) => Command(cmdlet, $"-Member {name}");
+    }
 }

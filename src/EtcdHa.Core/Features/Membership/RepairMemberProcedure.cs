@@ -87,7 +87,10 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             .. Finish(
                 joining, joining.Topology, EtcdMembershipStatus.Replaced,
                 newUrl == member.ClientUrl(leaving.Topology) ? null
-                    : $"{member} now serves clients at {newUrl}. Run Update-EtcdExternalConfig to update the API servers.",
+                    : $"{member} now serves clients at {newUrl}. " + (Topology.ControlPlaneHosts().Count > 0
+                        ? $"To update the API servers, run: {CommandText.For(Context.Topology, "Update-EtcdExternalConfig")}"
+                        : "If API servers use this cluster, add their hosts to the topology with Copy-EtcdClientFiles, "
+                            + "and then run Update-EtcdExternalConfig."),
                 !state.ChangesHost || !leaving.Topology.HoldsCaKey(member) ? null
                     : $"The old host of {member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
                         + "or in a renamed directory beside it. Delete the key before the host is reused."),

@@ -60,7 +60,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
             : restore with
             {
                 Description = $"{restore.Description} Before you run the command, set up new hosts for {names}, "
-                    + "and put their addresses in the topology.",
+                    + "and put their addresses in the topology. If more than half of the members have a host, "
+                    + "you can leave out the others with -LostMember.",
             };
     }
 

@@ -46,6 +46,8 @@ internal static class ClusterStatus
                     .Select(same => $"{string.Join(", ", same.Select(m => m.Name))}: {same.Key}"),
             .. quorum.Topology.Members.Where(m => quorum.IsMemberListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
                 .Select(m => $"{m.Name} is in the topology but is not a member of the cluster"),
+            .. quorum.Members.Where(m => HasMoved(m, quorum.Topology)).Select(
+                m => $"{m.DisplayName} is at {string.Join(", ", m.PeerUrls)}, but the topology has {m.Member!.PeerUrl(quorum.Topology)}"),
             .. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving && !IsComplete(m.Health))
                 .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "reports no status")}"),
             .. If(pending.Length > 0, $"not finished joining the cluster: {string.Join(", ", pending)}"),
@@ -103,6 +105,10 @@ internal static class ClusterStatus
                 m => new EtcdQuorumMember { Name = m.Name, Member = m, ServingState = EtcdServingState.Unknown, Reason = reason }),
         ],
     };
+
+    /// <summary>Checks whether etcd's member list and the topology have different peer URLs for a member.</summary>
+    public static bool HasMoved(EtcdQuorumMember member, EtcdTopology topology)
+        => member is { Member: { } desired, PeerUrls.Count: > 0 } && !member.PeerUrls.Contains(desired.PeerUrl(topology));
 
     private static EtcdClusterState StateOf(EtcdQuorum quorum, bool hasAlarms, bool hasProblems)
         => IsLost(quorum) ? EtcdClusterState.NoQuorum

@@ -31,7 +31,7 @@ internal static class StatusSummary
         .. quorum.Members.OrderBy(m => m.DisplayName, StringComparer.Ordinal).Select(m => (string[])
         [
             m.DisplayName,
-            m.Member?.Address ?? string.Join(", ", m.PeerUrls),
+            m.Member is null || ClusterStatus.HasMoved(m, quorum.Topology) ? string.Join(", ", m.PeerUrls) : m.Member.Address,
             m.ServingState == EtcdServingState.Serving ? "healthy"
                 : !m.HasStarted ? "never started"
                 : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
@@ -70,6 +70,11 @@ internal static class StatusSummary
 
     private static IEnumerable<(string Text, string Command)> NextSteps(EtcdClusterStatus cluster)
     {
+        if (cluster is { State: EtcdClusterState.Unknown, Topology.ClusterId: null, Quorum.ClusterId: null })
+        {
+            yield return ("If the cluster has not been installed yet:", CommandText.For(cluster.Topology, "Install-EtcdCluster"));
+        }
+
         if (cluster.State is EtcdClusterState.NoQuorum or EtcdClusterState.Unknown)
         {
             yield return ("Check each member and its host:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
@@ -126,8 +131,7 @@ internal static class StatusSummary
     }
 
     private static bool DiffersFromTopology(EtcdQuorum quorum) => quorum.Members.Count != quorum.Topology.Members.Count
-        || quorum.Members.Any(m => m.Member?.Name != m.DisplayName
-            || (m.PeerUrls.Count > 0 && !m.PeerUrls.Contains(m.Member.PeerUrl(quorum.Topology))));
+        || quorum.Members.Any(m => m.Member?.Name != m.DisplayName || ClusterStatus.HasMoved(m, quorum.Topology));
 
     private static string[] Section(string? heading, IEnumerable<string> content)
         => content.ToArray() is not { Length: > 0 } lines ? [] : heading is null ? ["", .. lines] : ["", heading, .. lines];

@@ -204,7 +204,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         if (checks.Where(c => c.Severity == EtcdCheckSeverity.Error).ToArray() is { Length: > 0 } errors)
         {
-            string findings = string.Join("; ", errors.Select(e => e.Finding));
+            string findings = string.Join("; ", errors.Select(e => e.Finding.TrimEnd('.')));
             string remedies = string.Join(" ", errors.Select(e => e.Remedy));
             throw new EtcdClusterException(EtcdError.UpgradeRefused, Topology, findings, remedies) { Subject = errors };
         }
@@ -328,8 +328,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (state.Held is { } held)
         {
             Context.Events.Warning(
-                $"{held} keeps its version. Run Update-EtcdCluster -Undo to roll back the other members, or run the same command without "
-                + "-HoldLast to finish the upgrade.");
+                $"{held} keeps its version. To finish the upgrade, run the same command without -HoldLast. "
+                + $"To roll back the other members, run: {CommandText.For(Context.Topology, "Update-EtcdCluster", "-Undo")}");
             return;
         }
 

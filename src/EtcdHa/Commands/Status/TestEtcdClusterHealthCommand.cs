@@ -284,7 +284,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
             await using var hosts = new ClusterHosts(Connector(pipeline), member => Targets.Resolve(member, work.Topology));
-            if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken) is { } found)
+            string? only = Client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
+            if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken, only) is { } found)
             {
                 return found;
             }
@@ -293,11 +294,12 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // Checks whether the private key of the healthcheck client certificate must be read from a member's host. This is necessary after
+    // Checks whether the private key of the client certificate must be read from a member's host. This is necessary after
     // Import-EtcdCluster, which copies the members' certificates to the staging folder but not their private keys.
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);
-        return Client == EtcdClientIdentity.Healthcheck && _files == default && folder.Files.Exists(folder.CaCertificatePath);
+        return _files == default && folder.Files.Exists(folder.CaCertificatePath)
+            && (Client == EtcdClientIdentity.Healthcheck || folder.KeysWereRemoved(work.Member));
     }
 }

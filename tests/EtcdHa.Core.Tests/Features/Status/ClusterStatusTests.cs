@@ -187,6 +187,15 @@ public sealed class ClusterStatusTests
         Assert.DoesNotContain("-Refresh", Summary(last => last), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_member_that_has_moved_is_a_problem_and_is_shown_at_its_new_address()
+    {
+        string summary = Summary(last => last with { PeerUrls = ["https://10.0.0.9:2380"] });
+
+        Assert.Matches(@"\n  infra2 +https://10\.0\.0\.9:2380 ", summary);
+        Wording.Mentions(summary, $"{Degraded}", "https://10.0.0.8:2380", "Import-EtcdCluster -Refresh");
+    }
+
     internal static EtcdClusterStatus Status(string members, string? name = null)
         => ClusterStatus.Of(Quorum(members, name), members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null, [], Now);
 

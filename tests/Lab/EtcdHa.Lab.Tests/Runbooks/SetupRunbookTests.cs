@@ -50,6 +50,7 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
         runbook.RunToEnd();
         RequireCluster(Members);
         RequireControlPlaneAccess();
+        Assert.True(Succeed($"Test-EtcdClusterHealth ./etcd.yaml -From ubuntu@{ControlPlane.Address} -Client ApiServer -Quiet").As<bool>().Single());
         Assert.Equal(["ca.key"], Directory.GetFiles(Workstation.Staging, "*.key", SearchOption.AllDirectories).Select(Path.GetFileName));
         Assert.Equal(processes, Members.Select(host => host.Root("pgrep -x etcd")));
     }
