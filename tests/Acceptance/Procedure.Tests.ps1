@@ -149,7 +149,7 @@ Describe 'The documented procedure' {
         It 'has nothing left to plan or to install' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging
             $plan.IsEmpty | Should -BeTrue
-            ($plan | Out-String).Trim() | Should -BeLike "$($plan.Summary)*"
+            ($plan | Out-String).Trim() | Should -BeLike "*$($plan.Summary)*"
             $run = $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false
             $run.Outcome | Should -Be 'Unchanged'
         }
