@@ -51,7 +51,7 @@ Describe 'Arguments' {
         ({ New-EtcdTopology infra0 } | Should -Throw -ErrorId 'MemberAddressMissing,*' -PassThru).ErrorDetails.RecommendedAction | Should -Match 'infra0=10\.0\.0\.6'
     }
 
-    It 'an error shows its recommended action once, in every PowerShell version' {
+    It 'an error shows its recommended action once, in every PowerShell version' -Tag Core {
         $refusal = { New-EtcdTopology infra0 } | Should -Throw -PassThru
         $ErrorView = 'ConciseView'
         [regex]::Matches(($refusal | Out-String -Width 1000), 'infra0=10\.0\.0\.6').Count | Should -Be 1
