@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;

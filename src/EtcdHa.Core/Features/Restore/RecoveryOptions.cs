@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -135,7 +136,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
         Command = Restore($"-FromMember {target.Member.Name}"),
     };
 
-    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, context.Topology) is { } why
+    private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreRule.WhyForeign(snapshot, context.Topology) is { } why
         ? new() { Topology = context.Topology, Method = EtcdRecoveryMethod.None, Source = snapshot.Path, AvailableData = why }
         : new()
         {

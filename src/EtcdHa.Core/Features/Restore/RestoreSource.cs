@@ -1,6 +1,6 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -28,21 +28,11 @@ internal sealed record RestoreSource(string Id)
         EtcdSnapshot found = SnapshotReader.Read(file, file.Name, cancellationToken);
         bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
-        string? why = !isIntact ? string.Join("; ", found.Findings) : request.MayBeForeign ? null : WhyForeign(found, topology);
+        string? why = !isIntact ? string.Join("; ", found.Findings)
+            : request.MayBeForeign ? null : RestoreRule.WhyForeign(found, topology);
         return why is null
             ? new(found.Sha256) { File = file, Content = found }
             : throw new EtcdClusterException(EtcdError.SnapshotRejected, file.Name, why) { Subject = found };
-    }
-
-    /// <summary>
-    /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another
-    /// cluster. The check compares the members' peer URLs rather than their IDs, because each restore gives the members new IDs.
-    /// </summary>
-    public static string? WhyForeign(EtcdSnapshot snapshot, EtcdTopology topology)
-    {
-        string[] peers = [.. snapshot.Members.SelectMany(m => m.PeerUrls)];
-        return topology.Members.Any(m => peers.Contains(m.PeerUrl(topology)))
-            ? null : "the snapshot comes from another cluster, whose members have the peer URLs " + string.Join(", ", peers);
     }
 
     /// <summary>

@@ -1,7 +1,8 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
-namespace EtcdHa.Core.Cluster.Quorum;
+namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>
 /// Reports the state of every member that is in the running cluster or in the topology. For a member that has a problem, the report also

@@ -1,9 +1,10 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdMemberState;
 
-namespace EtcdHa.Core.Tests.Cluster.Quorum;
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
 /// <summary>What the list says and what the host says, together: each state has a cmdlet that mends it.</summary>
 public sealed class MemberStatusesTests
