@@ -6371,10 +6371,11 @@
     <maml:description>
       <maml:para>The default view is a summary of each cluster, with its problems and the commands to run next. Format-Table shows one row per cluster, and Format-List shows all properties. The Quorum property has the details of the quorum and of each member.</maml:para>
       <maml:para>A cluster of n voting members needs n / 2 + 1 healthy voting members for quorum.</maml:para>
-      <maml:para>The State property has one of five values. Ok means that all members are healthy, the cluster tolerates the failure of a member, and no problem was found. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one more member failure would stop the cluster, or that an etcd alarm blocks writes. NoQuorum means that the cluster has lost quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</maml:para>
-      <maml:para>The cmdlet reports a problem if a member is unhealthy, is still a learner, or lags by 5000 Raft log entries. It also reports a problem if the members run different minor versions of etcd, if a database has reached 80% of its quota, or if a certificate expires within 30 days. The expiry check covers the CA certificate and the server certificates. It also covers the peer certificates if the peer port (2380) is reachable from this computer.</maml:para>
-      <maml:para>If the topology has a backup schedule, the cmdlet also reports missing, failing or stale backups (see Get-EtcdBackupSchedule). If the topology lists control plane hosts, the cmdlet also reports an API server certificate that is invalid, expires within 30 days or cannot be checked. For these two checks, the cmdlet logs in to the hosts over SSH.</maml:para>
-      <maml:para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder. Use -ThroughSsh if etcd's client port is not reachable from this computer. Also use -ThroughSsh if the staging folder has no client certificate, for example after Import-EtcdCluster. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
+      <maml:para>The State property has one of five values. Ok means that all members are healthy, the cluster tolerates the failure of a member, and no check failed or found a problem. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one more member failure would stop the cluster, or that a problem is critical. NoQuorum means that the cluster has lost quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</maml:para>
+      <maml:para>Through etcd, the cmdlet checks the quorum, each member's health and lag, the alarms, the database quota, and whether all members have the same data. Over SSH, it checks each host's free disk space, certificates, kubelet, dangerous etcd flags and unfinished operations. It also checks the scheduled backups and the API servers' client certificates, if the topology has them. A check that was skipped or has failed is listed with the reason.</maml:para>
+      <maml:para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose Condition is true, and then run the cmdlet again.</maml:para>
+      <maml:para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
+      <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6406,7 +6407,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
+            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHostCheck</maml:name>
+          <maml:description>
+            <maml:para>Queries only etcd, and does not inspect the hosts over SSH. Disk space, certificate files, settings, unfinished operations, scheduled backups and the control plane are then listed as not checked.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6417,14 +6429,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>10s</dev:defaultValue>
+          <dev:defaultValue>20s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -6516,7 +6528,19 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
+          <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SkipHostCheck</maml:name>
+        <maml:description>
+          <maml:para>Queries only etcd, and does not inspect the hosts over SSH. Disk space, certificate files, settings, unfinished operations, scheduled backups and the control plane are then listed as not checked.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6528,14 +6552,14 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
           <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>10s</dev:defaultValue>
+        <dev:defaultValue>20s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -7733,7 +7757,7 @@
     </command:details>
     <maml:description>
       <maml:para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</maml:para>
-      <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. If you stopped a member with Stop-EtcdMember, start that member with Start-EtcdMember instead.</maml:para>
+      <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</maml:para>
       <maml:para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology, that snapshot is listed last, for information only.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>

@@ -14,6 +14,7 @@
 - href: unattended-jobs.md
 - name: Background
 - href: ../concepts.md
+- href: ../guarantees.md
 - href: ../operations.md
 - href: ../step-by-step.md
 - href: ../ssh.md

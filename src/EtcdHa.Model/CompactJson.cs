@@ -41,6 +41,7 @@ internal static class CompactJson
         TimeSpan duration => duration.ToString("c", CultureInfo.InvariantCulture),
         SecureString => "(redacted)",
         ICompactJson => Nested(value),
+        IReadOnlyDictionary<string, object?> entries => InFull(entries.ToDictionary(e => e.Key, e => Value(e.Value, owner))),
         IEnumerable items and not string => items.Cast<object>().Select(item => Value(item, owner)).ToArray(),
         _ => value,
     };
@@ -48,10 +49,9 @@ internal static class CompactJson
     // Prepares an output object that is nested in another output object for ConvertTo-Json. The Topology and StagingPath properties of the
     // inner object are omitted, because the outer object already has them.
     private static object? Nested(object record)
-    {
-        OrderedDictionary values = Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(record, p.Name)));
-        return ToJObject is null ? values : ToJObject.Invoke(null, [values]);
-    }
+        => InFull(Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(record, p.Name))));
+
+    private static object? InFull(IDictionary values) => ToJObject is null ? values : ToJObject.Invoke(null, [values]);
 
     private static bool IsOmittedWhenNested(object record, string property) => property switch
     {

@@ -71,13 +71,15 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
 
     /// <summary>Returns the status of members. For an unhealthy member, the status includes etcd's last log lines.</summary>
-    /// <param name="members">The members to report on. Null selects every member that is in the topology or in etcd's member list.</param>
-    public async Task<List<EtcdMemberStatus>> StatusOfAsync(
-        ClusterView view, IReadOnlyList<EtcdMember>? members, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdMemberStatus> all = await MemberStatuses.OfAsync(view, Hosts, StagingPath, cancellationToken);
-        return [.. all.Where(status => members is null || members.Any(member => member.Name == status.Member?.Name))];
-    }
+    public Task<EtcdMemberStatus[]> StatusOfAsync(ClusterView view, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+        => Task.WhenAll(members.Select(async member =>
+        {
+            EtcdQuorumMember? entry = view.Find(member);
+            bool isFailing = view.Hosts.GetValueOrDefault(member.Name) is { Stopped: null }
+                && (entry is null || !ClusterView.IsHealthy(entry));
+            string log = isFailing ? await new UnhealthyReasons(Hosts).LogAsync(Topology, member, cancellationToken) : "";
+            return MemberStatuses.Of(view, member, entry, log) with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
+        }));
 
     /// <summary>
     /// Locks the hosts of the given members, and skips unreachable hosts. Use this method for operations that do not need to protect the

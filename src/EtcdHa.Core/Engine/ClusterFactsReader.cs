@@ -10,10 +10,11 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>Collects the <see cref="ClusterFacts"/> from the staging folder, the hosts and etcd. Changes nothing.</summary>
+/// <param name="request">The change that the command is about to make; null if the command changes nothing.</param>
 /// <param name="hosts">The command's SSH connections to the hosts.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
 internal sealed class ClusterFactsReader(
-    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
+    EtcdTopology topology, string stagingPath, ChangeRequest? request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
     int throttleLimit, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -24,7 +25,13 @@ internal sealed class ClusterFactsReader(
         await Parallel.ForAsync(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
+        ClusterFacts facts = await WithMemberListAsync(WithStagingFolder(found.OfType<InspectedHost>()), cancellationToken);
+        return await WithHistoryAsync(facts, cancellationToken);
+    }
 
+    /// <summary>Combines the inspected hosts with the contents of the staging folder.</summary>
+    public ClusterFacts WithStagingFolder(IEnumerable<InspectedHost> inspected)
+    {
         // If the command's topology lacks the cluster ID or the initial-cluster-token, take the missing value from the topology in the
         // staging folder. For example, Restore-EtcdCluster has no token at this point, because it generates a new token later.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
@@ -33,15 +40,15 @@ internal sealed class ClusterFactsReader(
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
             InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
         };
-        StagedFacts local = ReadStagingFolder(staged);
-        ClusterFacts facts = await WithMemberListAsync(
-            new(known, local, [.. found.OfType<InspectedHost>()], clock.GetUtcNow()), cancellationToken);
-        return facts with
-        {
-            HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
-            UnlistedMembers = facts.RunningClusterId is null ? await FindUnlistedMembersAsync(facts, cancellationToken) : [],
-        };
+        return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }
+
+    /// <summary>Adds what the hosts' files show about the cluster's past: whether it ever had a quorum, and which members it had.</summary>
+    public async Task<ClusterFacts> WithHistoryAsync(ClusterFacts facts, CancellationToken cancellationToken) => facts with
+    {
+        HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
+        UnlistedMembers = facts.RunningClusterId is null ? await FindUnlistedMembersAsync(facts, cancellationToken) : [],
+    };
 
     private StagedFacts ReadStagingFolder(EtcdTopology? staged)
     {
@@ -61,8 +68,8 @@ internal sealed class ClusterFactsReader(
 
         // Returns the member with the name under which the staging folder stores its newest certificates. Normally, this is the member's
         // current name. If a command that renames the member was interrupted, the certificates may already be stored under the new name.
-        EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
-            && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
+        EtcdMember StagedAs(EtcdMember member) => request is { Operation: ClusterOperation.ChangeMember }
+            && request.IsTarget(member) && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 

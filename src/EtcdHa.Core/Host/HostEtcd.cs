@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Host;
 
@@ -16,6 +18,10 @@ namespace EtcdHa.Core.Host;
 internal sealed record HostEtcd(
     IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataOwnership Data)
 {
+    // The safety rules and the diagnosis read the manifest's settings many times, so each manifest is parsed only once. A field would not
+    // work, because a copy made with "with" would keep the old value.
+    private static readonly ConditionalWeakTable<HostEtcd, ParsedManifest> Manifests = [];
+
     private static readonly string ManifestScript = $$"""
         if [ -e {{MemberSteps.ManifestPath}} ]; then printf 'manifest|%s\n' "$(head -c 65536 {{MemberSteps.ManifestPath}} | base64 -w0)"
         elif [ -e {{MemberSteps.StoppedManifestPath}} ]; then
@@ -58,15 +64,13 @@ internal sealed record HostEtcd(
     /// The settings of the running etcd process. If etcd is not running, the settings in its manifest; null if there is no manifest either.
     /// Paths in the settings refer to the host's file system, not the container's.
     /// </summary>
-    public EtcdCommandLine? Settings => Own is not [{ } etcd, ..] ? NextStart
-        : Pod is { } pod ? etcd.Settings.OnHost(pod.Volumes)
-        : etcd.Settings;
+    public EtcdCommandLine? Settings => Parsed.Running ?? NextStart;
 
     /// <summary>
     /// The settings with which the manifest on the host would start etcd; null if the host has no valid manifest. Paths in the settings
     /// refer to the host's file system, not the container's.
     /// </summary>
-    public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
+    public EtcdCommandLine? NextStart => Parsed.NextStart;
 
     /// <summary>
     /// Whether etcd will use <c>--force-new-cluster</c> at its next start. The flag is looked up in the manifest. If the manifest does not
@@ -75,7 +79,12 @@ internal sealed record HostEtcd(
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));
 
-    private ObservedPod? Pod => (Manifest ?? Stopped) is { } manifest ? ObservedPod.Read(manifest) : null;
+    /// <summary>The etcd version in the manifest, also if the member is stopped; null if unknown.</summary>
+    public Version? ManifestVersion => Parsed.Version;
+
+    private ObservedPod? Pod => Parsed.Pod;
+
+    private ParsedManifest Parsed => Manifests.GetValue(this, Parse);
 
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -101,6 +110,20 @@ internal sealed record HostEtcd(
         };
     }
 
+    private static ParsedManifest Parse(HostEtcd host)
+    {
+        string? manifest = host.Manifest ?? host.Stopped;
+        ObservedPod? pod = manifest is null ? null : ObservedPod.Read(manifest);
+        EtcdCommandLine? running = host.Own is [{ } etcd, ..] ? etcd.Settings : null;
+        return new(
+            pod,
+            pod is null ? running : running?.OnHost(pod.Volumes),
+            pod?.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]),
+            manifest is not null && ManifestDifference.ImageOf(manifest) is { } image ? EtcdImage.VersionIn(image) : null);
+    }
+
     private static string? Text(HostAnswer answer, string name)
         => answer.Value(name) is { } text ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null;
+
+    private sealed record ParsedManifest(ObservedPod? Pod, EtcdCommandLine? Running, EtcdCommandLine? NextStart, Version? Version);
 }

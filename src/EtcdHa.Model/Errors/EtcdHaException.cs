@@ -21,8 +21,11 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// <summary>The name of <see cref="Id"/>, which is the first part of the ErrorRecord's FullyQualifiedErrorId.</summary>
     public string ErrorId => Id.ToString();
 
-    /// <summary>What to do next, in one or two sentences.</summary>
-    public string RecommendedAction { get; } = Format($"{errorId}.Action", arguments);
+    /// <summary>What to do next. If the state of the cluster caused the error, the text ends with the recommended commands.</summary>
+    public string RecommendedAction { get; set; } = Format($"{errorId}.Action", arguments);
+
+    /// <summary>The diagnosis of the cluster after the error; empty if the state of the cluster did not cause the error.</summary>
+    public IReadOnlyList<EtcdFinding> Findings { get; set => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdFinding>();
 
     /// <summary>
     /// The member, host, path or value that the error is about. It becomes the TargetObject of PowerShell's ErrorRecord. The default is the

@@ -6,7 +6,7 @@ namespace EtcdHa;
 /// </summary>
 public enum EtcdClusterState
 {
-    /// <summary>All members are healthy, the cluster tolerates another failure, and there are no other problems.</summary>
+    /// <summary>All members are healthy, the cluster tolerates another failure, and no check failed or found a problem.</summary>
     Ok,
 
     /// <summary>
@@ -16,8 +16,8 @@ public enum EtcdClusterState
     Degraded,
 
     /// <summary>
-    /// The cluster has quorum but cannot tolerate another failure, or an alarm is blocking writes. A cluster of one or two members is
-    /// always at risk.
+    /// The cluster has quorum but cannot tolerate another failure, or it has a critical finding, such as an alarm, inconsistent data or a
+    /// full disk. A cluster of one or two members is always at risk.
     /// </summary>
     AtRisk,
 

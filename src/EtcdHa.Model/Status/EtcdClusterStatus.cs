@@ -49,9 +49,8 @@ public sealed record EtcdClusterStatus : ICompactJson
     public ulong? Lag { get; init; }
 
     /// <summary>
-    /// The time, in UTC, at which the first of the cluster's certificates expires; null if unknown. The value covers the CA certificate,
-    /// the API servers' client certificates, and the members' server and peer certificates. To list all certificates, use
-    /// <c>Get-EtcdCertificate</c>.
+    /// The time, in UTC, at which the first of the cluster's certificates expires; null if unknown. The value covers the certificates on
+    /// the members' hosts and ports, and the API servers' client certificates. To list them, use <c>Get-EtcdCertificate</c>.
     /// </summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
@@ -73,15 +72,21 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The members that have not finished joining the cluster: they do not vote yet, or have never started.</summary>
     public IReadOnlyList<string> PendingMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Descriptions of the cluster's problems, most severe first.</summary>
+    /// <summary>
+    /// The result of the diagnosis, including what was not checked. The findings are in the order in which they should be resolved.
+    /// </summary>
+    public IReadOnlyList<EtcdFinding> Findings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdFinding>();
+
+    /// <summary>The actions of all findings that are problems. Use the first action whose condition is true, then check again.</summary>
+    public IReadOnlyList<EtcdAction> NextSteps { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdAction>();
+
+    /// <summary>The evidence of the findings that are problems.</summary>
     public IReadOnlyList<string> Problems { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The descriptions of the cluster's problems, joined into one line; empty if the cluster has no problems.</summary>
     public string Reason => string.Join("; ", Problems);
 
-    /// <summary>
-    /// Notes about the parts of the cluster's status that were not checked. These notes do not affect <see cref="State"/>.
-    /// </summary>
+    /// <summary>The evidence of the findings that do not affect <see cref="State"/>, such as skipped checks.</summary>
     public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>When the cluster was queried, in UTC.</summary>

@@ -56,7 +56,12 @@ public sealed record EtcdMemberStatus : ICompactJson
     /// </summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The command that fixes the problem; empty if the member is healthy and can restart safely.</summary>
+    /// <summary>The problems that the diagnosis found for this member. Only Get-EtcdMember fills this property.</summary>
+    public IReadOnlyList<EtcdFinding> Findings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdFinding>();
+
+    /// <summary>
+    /// What to do next, with one action per line; empty if the member has no problem. Only Get-EtcdMember fills this property.
+    /// </summary>
     public string Remedy { get; init; } = "";
 
     /// <summary>Returns the member name and the state.</summary>

@@ -280,5 +280,6 @@ public static class Display
 
     // Puts two texts on separate lines of one table cell. Two separate wide columns would not fit, and PowerShell would hide the second
     // one.
-    private static string TwoLines(string first, string second) => second.Length == 0 ? first : $"{first}\n> {second}";
+    private static string TwoLines(string first, string second)
+        => string.Join("\n> ", second.Split('\n', StringSplitOptions.RemoveEmptyEntries).Prepend(first));
 }

@@ -37,7 +37,7 @@ public static partial class TextViews
         return
         [
             .. Wrap($"{option.Number}. {option.Description}"),
-            .. Field("Found", string.Join(", ", found.OfType<string>())),
+            .. option.AvailableData.Length > 0 ? Field("Found", string.Join(", ", found.OfType<string>())) : [],
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
             .. option.Command.Length > 0 ? Field("Command", option.Command, Backtick) : [],
         ];

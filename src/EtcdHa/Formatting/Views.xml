@@ -191,6 +191,18 @@
     <Column>Version</Column>
     <Column Row="ReasonAndRemedy">Reason</Column>
   </Table>
+  <Table Type="EtcdFinding" Wrap="true">
+    <Column>Severity</Column>
+    <Column>Id</Column>
+    <Column>Member</Column>
+    <Column>Evidence</Column>
+  </Table>
+  <List Type="EtcdAction">
+    <Column>Description</Column>
+    <Column>Condition</Column>
+    <Column Optional="true">DataLoss</Column>
+    <Column Optional="true">Command</Column>
+  </List>
   <List Type="EtcdClusterRestore">
     <Column>Source</Column>
     <Column>ClusterId</Column>

@@ -65,10 +65,22 @@ public sealed class ApprovedViewTests
     {
         CertificateNotAfter = Now.AddDays(12),
         Problems = ["one more failure stops the cluster", $"infra2: {Health[2].Error}", "a certificate expires on 2026-12-30 17:00:00 UTC"],
+        NextSteps =
+        [
+            new() { Description = "Start the host of infra2, or fix the network or the SSH login." },
+            new() { Description = "If the host of infra2 is gone permanently, replace infra2 with a new host.", Command = "$topology | Repair-EtcdMember -Member infra2 -Address <new host>" },
+        ],
         Advisories = ["etcd 3.6.8 can be overloaded with TLS handshakes that never finish by anyone who can reach its ports: use 3.6.14 or newer (GHSA-6vch-q96h-7gc3)."],
     };
 
-    private static readonly EtcdClusterStatus NoQuorum = Status(EtcdClusterState.NoQuorum, healthy: 0) with { Problems = ["quorum is lost"] };
+    private static readonly EtcdClusterStatus NoQuorum = Status(EtcdClusterState.NoQuorum, healthy: 0) with
+    {
+        Problems = ["quorum is lost"],
+        NextSteps =
+        [
+            new() { Description = "Restore the cluster from the data of infra0.", DataLoss = "writes that had not reached this member", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod" },
+        ],
+    };
 
     private static readonly EtcdOperation Operation = new()
     {

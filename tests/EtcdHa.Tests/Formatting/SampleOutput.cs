@@ -33,6 +33,11 @@ internal static class SampleOutput
     private static object Value(Type type, PropertyInfo property)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
+        if (type == typeof(IReadOnlyDictionary<string, object?>))
+        {
+            return new Dictionary<string, object?> { ["Topology"] = Topology, ["Member"] = new[] { Member.Name } }.AsReadOnly();
+        }
+
         if (type.IsGenericType)
         {
             var list = Array.CreateInstance(type.GenericTypeArguments[0], 1);

@@ -4,10 +4,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>
-/// Reports the state of every member that is in the running cluster or in the topology. For a member that has a problem, the report also
-/// names the cmdlet that fixes the problem.
-/// </summary>
+/// <summary>Determines the state of every member that is in the running cluster or in the topology.</summary>
 internal static class MemberStatuses
 {
     // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
@@ -15,31 +12,16 @@ internal static class MemberStatuses
     private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
-    /// <summary>Returns the status of every member that is in the running cluster or in the topology.</summary>
-    /// <param name="view">The observed state of the cluster and of all its reachable hosts.</param>
-    /// <param name="hosts">The members' hosts. They are used to read the etcd log of each unhealthy member.</param>
-    public static async Task<IReadOnlyList<EtcdMemberStatus>> OfAsync(
-        ClusterView view, ClusterHosts hosts, string stagingPath, CancellationToken cancellationToken)
+    /// <summary>Returns the status of every member, with its findings and the recommended actions.</summary>
+    public static IReadOnlyList<EtcdMemberStatus> Of(StatusFacts facts)
     {
-        EtcdQuorum cluster = view.Quorum;
-        var reasons = new UnhealthyReasons(hosts);
-        IEnumerable<(EtcdMember? Member, EtcdQuorumMember? Entry)> all =
+        IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+        IEnumerable<EtcdMemberStatus> all =
         [
-            .. cluster.Topology.Members.Select(member => ((EtcdMember?)member, view.Find(member))),
-            .. cluster.Members.Where(m => m.Member is null || view.Find(m.Member) != m)
-                .Select(m => ((EtcdMember?)null, (EtcdQuorumMember?)m)),
+            .. facts.Topology.Members.Select(facts.StatusOf),
+            .. facts.Quorum.Members.Where(m => m.Member is null || facts.View.Find(m.Member) != m).Select(m => Of(facts.View, null, m, "")),
         ];
-        return await Task.WhenAll(all.Select(async one =>
-        {
-            bool shouldReadLog = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host)
-                && host.Stopped is null && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
-            string log = shouldReadLog ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
-            return Of(view, one.Member, one.Entry, log) with
-            {
-                StagingPath = stagingPath,
-                HostName = one.Member is null ? null : hosts.NameOf(one.Member),
-            };
-        }));
+        return [.. all.Select(status => WithFindings(status, findings) with { StagingPath = facts.Cluster.Staged.Path })];
     }
 
     /// <summary>Returns the status of one member.</summary>
@@ -86,7 +68,22 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
-            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum),
+        };
+    }
+
+    // If an unhealthy member's own findings have no action, the cluster has a problem that must be resolved first, such as a lost quorum.
+    // The remedy is then the action for that problem.
+    private static EtcdMemberStatus WithFindings(EtcdMemberStatus status, IReadOnlyList<EtcdFinding> findings)
+    {
+        EtcdFinding[] own = [.. findings.Where(f => f.IsProblem && f.Member == status.Name)];
+        IEnumerable<EtcdFinding> first = own.Any(f => f.Actions.Count > 0) || status.State == EtcdMemberState.Healthy ? own
+            : findings.Where(f => f is { IsProblem: true, Actions.Count: > 0 }).Take(1);
+        return status with
+        {
+            Findings = own,
+            Reason = status.Reason.Length > 0 && own.All(f => f.Id != EtcdFindingId.HostInOtherCluster) ? status.Reason
+                : string.Join("; ", own.Select(f => f.Evidence)),
+            Remedy = string.Join('\n', ClusterDiagnosis.NextSteps(first)),
         };
     }
 
@@ -109,7 +106,8 @@ internal static class MemberStatuses
             : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
             : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
-            : data is EtcdDataOwner.None or EtcdDataOwner.AnotherCluster || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
+            : host.DataIds is null || data is EtcdDataOwner.AnotherCluster
+                || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
                 || DataLossMessages.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
             : host.Stopped is not null ? EtcdMemberState.Stopped
             : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
@@ -130,36 +128,9 @@ internal static class MemberStatuses
             EtcdMemberState.NotInTopology => $"the cluster lists the member at {string.Join(", ", entry!.PeerUrls)}",
             EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "the member's data is missing",
             EtcdMemberState.DataLost when log.Length == 0 => host!.Data.Text,
+            EtcdMemberState.DataLost when host!.DataIds is null => host.Data.Text,
             _ => entry!.Reason,
         };
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
-    }
-
-    private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, EtcdQuorum quorum)
-    {
-        (string repair, string remove) = (OnMember("Repair-EtcdMember"), OnMember("Remove-EtcdMember"));
-        return state switch
-        {
-            EtcdMemberState.Healthy => "",
-            EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
-                + $"permanently, run {(quorum.HasQuorum == true ? $"{repair} -Address <new host>" : Command("Get-EtcdRecoveryOption"))}.",
-            EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
-            EtcdMemberState.Stopped => $"Run {OnMember("Start-EtcdMember")} to start the member.",
-            EtcdMemberState.CatchingUp => $"Run {repair} to promote the learner once it has caught up.",
-            EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed
-                => $"Run {repair} to finish adding the member, or {remove} to remove it.",
-            EtcdMemberState.Removed => $"Run {repair} to add the member again, or {OnMember("Uninstall-EtcdMember")} to clean its host.",
-            EtcdMemberState.NotAdded => $"Run {repair} to add the member to the cluster.",
-            EtcdMemberState.DataLost => $"Run {repair} to replace the member's data with a copy from the cluster.",
-            EtcdMemberState.NotInTopology => $"Run {Command("Remove-EtcdMember", $"-MemberId {entry!.Id}")} to remove the member, "
-                + $"or {Command("Import-EtcdCluster", "-Refresh")} to add it to the topology.",
-            _ when host is { IsKubeletRunning: false } => "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.",
-            _ when host is { Manifest: null } => $"Run {OnMember("Install-EtcdCluster")} to install the missing manifest.",
-            _ => $"Run {OnMember("Test-EtcdHost")} to find the problem on the host.",
-        };
-
-        string Command(string cmdlet, string arguments = "") => CommandText.For(quorum.Topology, cmdlet, arguments);
-
-        string OnMember(string cmdlet) => Command(cmdlet, $"-Member {name}");
     }
 }

@@ -52,9 +52,10 @@ internal sealed class ClusterObserver(
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
         IReadOnlyList<EtcdEndpointHealth> rows = await healthCheck;
 
-        // Determine the cluster ID. If the members report different IDs, use the ID that is most common among the members that have a
-        // quorum.
-        string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId).MaxBy(g => g.Count())?.Key;
+        // Determine the cluster ID. If the members report different IDs, prefer the topology's ID, and then the ID that is most common
+        // among the members that have a quorum.
+        string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId)
+            .MaxBy(g => (g.Key == topology.ClusterId, g.Count()))?.Key;
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
         IReadOnlyList<EtcdClusterMember>? list =
             endpoint is null ? null : await health.MembersAsync(topology, endpoint.Member!, cancellationToken);

@@ -117,15 +117,17 @@ internal static class DataComparison
             return disruption;
         }
 
-        // Compare the members' data hashes. If all members respond but no hash has a majority, EtcdHa cannot determine which members have
-        // the correct data. In that case, mark every member's data as divergent, so that the quorum guard lets the operator remove any
-        // member.
-        IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
+        return disruption with { DivergentMembers = Divergent(await CompareAsync(health, view, cancellationToken)) };
+    }
+
+    /// <summary>
+    /// Returns the names of the members whose data differs from the majority's. If all members respond but no hash has a majority, EtcdHa
+    /// cannot determine which members have the correct data. All members are then returned, so that the operator may remove any of them.
+    /// </summary>
+    public static IReadOnlyList<string> Divergent(IReadOnlyList<EtcdDataComparison> rows)
+    {
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
-        return disruption with
-        {
-            DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)],
-        };
+        return [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)];
     }
 
     // Finds members that do not receive new etcd revisions. For example, such members may have formed a separate, empty cluster with the

@@ -83,7 +83,7 @@ internal sealed class QuorumGuard(
     {
         int all = topology.Members.Count;
         int locked = await ClusterLock.AcquireReachableAsync(hosts, topology.Members, cancellationToken);
-        if (locked <= all / 2 && !settings.MayLoseQuorum)
+        if (!QuorumRule.IsMajority(locked, all) && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
             string why = $"only {locked} of {all} hosts are reachable over SSH, "

@@ -22,6 +22,9 @@ internal static class QuorumRule
         "A member cannot be queried, and the cluster may need that member for quorum. Make the members reachable on their client port "
         + "or over SSH, or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
+    /// <summary>Checks whether <paramref name="count"/> is more than half of <paramref name="all"/>.</summary>
+    public static bool IsMajority(int count, int all) => count > all / 2;
+
     /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
     public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? stabilityPeriod = null)
@@ -62,9 +65,7 @@ internal static class QuorumRule
         EtcdQuorumMember[] missing =
             [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
-        string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
-            + (disruption.Step == EtcdQuorumStep.Add
-                ? ", or remove the member (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
+        string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first.";
         bool isTooFew = numbers.Remaining < numbers.Quorum;
         return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
                 ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
@@ -79,9 +80,7 @@ internal static class QuorumRule
                 ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
             : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
                 ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. If an intact member "
-                    + "is stopped, the corrupt member could become the leader. "
-                    + "If all members have the same data, run Clear-EtcdAlarm.")
+                    "Resolve the alarm first. If an intact member is stopped, the corrupt member could become the leader.")
             : isTooFew && missing.Length == 0
                 ? Deny(
                     TooFewHealthyMembers, $"{numbers}",

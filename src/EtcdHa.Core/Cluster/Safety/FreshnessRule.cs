@@ -15,19 +15,9 @@ internal static class FreshnessRule
     /// new ID.
     /// </summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
-    {
-        if (UnfinishedRule.IsRestoring(facts) || (request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)))
-        {
-            return null;
-        }
-
-        IGrouping<string?, InspectedHost>? newer = facts.Hosts
-            .Where(h => h is { IsInstalled: true, ClusterId: { } id } && id != facts.ClusterId && facts.TrustsStagedCa(h) == true)
-            .GroupBy(h => h.ClusterId).MaxBy(group => group.Count());
-        return newer is not null && (newer.Count() >= facts.Quorum || !facts.Members.Any())
-            ? Stale(facts, $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "a different ID"}")
+        => !(request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)) && NewerClusterId(facts) is { } newer
+            ? Stale(facts, newer)
             : null;
-    }
 
     /// <summary>
     /// Refuses a command if the topology is outdated and lacks some of the cluster's current members. With such a topology, a running
@@ -36,7 +26,7 @@ internal static class FreshnessRule
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
         string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
-        string[] newer = [.. moved, .. facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology")];
+        string[] newer = [.. moved, .. Unlisted(facts)];
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
@@ -62,8 +52,39 @@ internal static class FreshnessRule
             .Select(entry => $"the cluster has member {entry.Id} at {string.Join(", ", entry.PeerUrls)}, which is not in the topology"),
     ];
 
+    /// <summary>Returns the differences that keep the workstation from recognizing or reaching the cluster's members.</summary>
+    public static IEnumerable<string> IdentityDifferences(ClusterFacts facts) => NewerClusterId(facts) is { } newer ? [newer] :
+    [
+        .. Unlisted(facts), .. Ca(facts, Install),
+        .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
+    ];
+
+    /// <summary>Returns the certificates, settings and versions that are newer on the hosts than on the workstation.</summary>
+    public static IEnumerable<string> FileDifferences(ClusterFacts facts) =>
+    [
+        .. Certificates(facts, Install), .. ChangedSettings(facts, Install),
+        .. Versions(facts) is var (running, desired) && desired < running ? [OlderVersion(running, desired)] : Array.Empty<string>(),
+    ];
+
     private static EtcdClusterException Stale(ClusterFacts facts, string newer)
         => new(EtcdError.LocalStateStale, newer, facts.Refresh) { Subject = facts.Topology };
+
+    private static string? NewerClusterId(ClusterFacts facts)
+    {
+        IGrouping<string?, InspectedHost>? newer = facts.Hosts
+            .Where(h => h is { IsInstalled: true, ClusterId: { } id } && id != facts.ClusterId && facts.TrustsStagedCa(h) == true)
+            .GroupBy(h => h.ClusterId).MaxBy(group => (group.Key == facts.RunningClusterId, group.Count()));
+
+        // The cluster that has a quorum is the current one, however many of the topology's hosts have other data.
+        bool isCurrent = newer is not null && (facts.RunningClusterId is { } running ? running == newer.Key
+            : newer.Count() >= facts.Quorum || !facts.Members.Any());
+        return isCurrent && !UnfinishedRule.IsRestoring(facts)
+            ? $"the hosts have cluster ID {newer!.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
+            : null;
+    }
+
+    private static IEnumerable<string> Unlisted(ClusterFacts facts)
+        => facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology");
 
     private static IEnumerable<string> Ca(ClusterFacts facts, ClusterOperation operation)
     {
@@ -160,16 +181,23 @@ internal static class FreshnessRule
 
     private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
     {
-        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore) || !facts.IsBootstrapped
-            || UnfinishedRule.IsUpgrading(facts) || facts.Members.Max(h => h.Version) is not { } running
-            || EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is not { } desired)
+        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore)
+            || Versions(facts) is not var (running, desired))
         {
             return null;
         }
 
-        return desired < running ? Stale(facts, $"the members run etcd {running}, but the topology specifies etcd {desired}")
+        return desired < running ? Stale(facts, OlderVersion(running, desired))
             : desired.Minor != running.Minor
                 ? new EtcdClusterException(EtcdError.MinorVersionChange, running, desired, facts.Refresh) { Subject = facts.Topology }
             : null;
     }
+
+    // Returns the newest etcd version on the hosts and the topology's version; null if they cannot be compared.
+    private static (Version Running, Version Desired)? Versions(ClusterFacts facts)
+        => facts.IsBootstrapped && !UnfinishedRule.IsUpgrading(facts) && facts.Members.Max(h => h.Version) is { } running
+            && EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is { } desired ? (running, desired) : null;
+
+    private static string OlderVersion(Version running, Version desired)
+        => $"the members run etcd {running}, but the topology specifies etcd {desired}";
 }

@@ -43,6 +43,7 @@ internal static class HostIdentityRule
     private static EtcdHostException Mismatch(ClusterFacts facts, InspectedHost host)
         => new(EtcdError.HostIdentityMismatch, host.HostName, host.Member.Name, Describe(host), facts.Refresh) { Subject = host.Member };
 
-    private static string Describe(InspectedHost host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
+    /// <summary>Describes the etcd member that is installed on a host.</summary>
+    public static string Describe(InspectedHost host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
         + (host.ClusterId is null ? "" : $" (member ID {host.MemberId}, cluster ID {host.ClusterId})");
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -43,14 +42,15 @@ internal sealed partial record InspectedHost(
     /// <summary>The member ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
     public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
 
+    public StoredData Stored => new(Etcd.DataIds, Restore, IsInstalled);
+
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>
     /// The etcd version in the member's manifest. The version is known only if the member is running or was stopped with Stop-EtcdMember;
     /// otherwise it is null.
     /// </summary>
-    public Version? Version
-        => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
+    public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
     public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member)
     {

@@ -1,10 +1,34 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
+/// <summary>The etcd data on a host, as far as it decides whether a restore is needed.</summary>
+/// <param name="Ids">The IDs in the write-ahead log; null if the host has no readable data.</param>
+/// <param name="Restore">The record of an unfinished restore on the host, if any.</param>
+/// <param name="IsInstalled">Whether etcd is running on the host or has a manifest.</param>
+internal readonly record struct StoredData(WalMetadata? Ids, RestoreRecord? Restore, bool IsInstalled);
+
 /// <summary>The preconditions of a restore.</summary>
 internal static class RestoreRule
 {
+    /// <summary>
+    /// Returns the hosts that could regain the quorum without a restore: a majority of the members whose data has the same cluster ID.
+    /// Returns an empty array if there is no such majority.
+    /// </summary>
+    /// <remarks>
+    /// Data that an unfinished restore has put in place counts only after that restore has installed the member.
+    /// </remarks>
+    public static T[] Recoverable<T>(EtcdTopology topology, IEnumerable<T> hosts, Func<T, StoredData> dataOf)
+    {
+        return hosts.Where(host => CanStart(dataOf(host))).GroupBy(host => dataOf(host).Ids!.Value.ClusterId)
+            .FirstOrDefault(group => QuorumRule.IsMajority(group.Count(), topology.Members.Count))?.ToArray() ?? [];
+
+        bool CanStart(StoredData data) => data.Ids is { } ids && (data.Restore is not { } restore || (restore.HasStarted && data.IsInstalled)
+            || ids.ClusterId != EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null }));
+    }
+
     /// <summary>
     /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another
     /// cluster. The check compares the members' peer URLs rather than their IDs, because each restore gives the members new IDs.

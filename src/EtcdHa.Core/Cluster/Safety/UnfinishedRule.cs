@@ -1,8 +1,5 @@
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -26,11 +23,9 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // Ignore an interrupted restore if a quorum of hosts still has the etcd data from before the restore, because those hosts can start
-        // the original cluster again. For example, hosts that were considered lost may have come back with their data.
-        string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
-        return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
-            .Any(group => group.Count() >= facts.Quorum);
+        // Ignore an interrupted restore if a quorum of hosts can start without it. For example, hosts that were considered lost may have
+        // come back with their data.
+        return RestoreRule.Recoverable(facts.Topology, facts.Hosts, h => h.Stored).Length == 0;
     }
 
     /// <summary>
@@ -50,6 +45,20 @@ internal static class UnfinishedRule
         return versions.DistinctBy(v => v.Minor).Count() > 1 || (Recorded(facts, OperationKind.Upgrade) is not null
             && (versions.Distinct().Count() > 1 || versions.Length < facts.Topology.Members.Count));
     }
+
+    /// <summary>
+    /// Checks whether a command removes or replaces the last member that still has the old etcd version of an unfinished upgrade. Once that
+    /// member is gone, etcd raises the cluster version, and the upgrade can no longer be rolled back.
+    /// </summary>
+    public static bool EndsRollback(ClusterFacts facts, ChangeRequest request)
+    {
+        Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
+        return IsUpgrading(facts) && !facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
+    }
+
+    /// <summary>Returns the record of an unfinished CA rotation; null if there is none, or if every host trusts only one CA.</summary>
+    public static string? RecordedRotation(ClusterFacts facts)
+        => Recorded(facts, OperationKind.CaRotation) is { } recorded && facts.Members.Any(h => h.Ca?.Documents.Count > 1) ? recorded : null;
 
     public static EtcdHaException? OfRestore(ClusterFacts facts, ChangeRequest request)
         => request.Operation is not (Restore or UninstallCluster or Auxiliary) && IsRestoring(facts)
@@ -75,8 +84,7 @@ internal static class UnfinishedRule
         // This is safe, because the certificates in that folder are consistent with the certificates on the hosts.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
-            : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
-                && facts.Members.Any(h => Pem.Certificates(h.Ca?.Pem ?? "").Count > 1);
+            : request.Operation is not ScheduleBackups && RecordedRotation(facts) is not null;
         string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
         string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
             : ". If the staging folder of the CA rotation is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished "
@@ -91,18 +99,21 @@ internal static class UnfinishedRule
             return null;
         }
 
+        // Without a quorum, the upgrade can be neither finished nor rolled back. Members whose manifests are missing must be installed
+        // first, even though they then get the topology's version.
+        if (request.Operation is Install && facts.RunningClusterId is null
+            && request.Targets.All(target => facts.Members.Any(h => h.Member.Name == target.Name && !h.IsInstalled)))
+        {
+            return null;
+        }
+
         string finish = Recorded(facts, OperationKind.Upgrade) ?? $"Update-EtcdCluster -EtcdVersion {facts.Members.Max(h => h.Version)}";
         if (request.Operation is not (RemoveMember or RepairMember))
         {
             return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
         }
 
-        // During an unfinished upgrade, refuse to remove or replace the last member that still has the old etcd version, unless the
-        // operator specified -FinishUpgrade. Once that member is gone, etcd raises the cluster version, and the upgrade can no longer be
-        // rolled back.
-        Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
-        bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
-        return keepsRollback || request.MayFinishUpgrade ? null
+        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null
             : Unfinished(
                 facts, "upgrade",
                 $"{finish} (or, if the last member with the old etcd version is lost, repeat the current command with -FinishUpgrade)",
@@ -134,9 +145,6 @@ internal static class UnfinishedRule
 
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
         => facts.Members.Select(h => h.Operations.GetValueOrDefault(kind)).FirstOrDefault(command => command is not null);
-
-    private static string ClusterIdOf(EtcdTopology topology, RestoreRecord mark)
-        => EtcdIds.Hex(EtcdIds.ClusterId(topology with { InitialClusterToken = mark.Token, ClusterId = null }));
 
     private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)
         => new(EtcdError.OperationUnfinished, facts.Topology, operation, finish, undo) { Subject = facts.Topology };

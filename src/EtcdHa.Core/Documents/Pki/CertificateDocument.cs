@@ -19,6 +19,9 @@ internal sealed class CertificateDocument
     private readonly byte[] _signature;
     private readonly byte[]? _publicKeyInfo;
 
+    // The results of WhyNotSignedBy, by the CA's fingerprint. Verifying a signature is slow, and the safety rules ask repeatedly.
+    private readonly ConcurrentDictionary<string, string?> _signatureChecks = new(StringComparer.Ordinal);
+
     private CertificateDocument(byte[] der, X509Certificate2 certificate)
     {
         AsnReader outer = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
@@ -138,7 +141,9 @@ internal sealed class CertificateDocument
     /// Returns the reason why the CA is not this certificate's signer, or null if it is. Checks the issuer name and the signature, but not
     /// the validity period.
     /// </summary>
-    public string? WhyNotSignedBy(CertificateDocument ca)
+    public string? WhyNotSignedBy(CertificateDocument ca) => _signatureChecks.GetOrAdd(ca.Sha256, _ => CheckSignature(ca));
+
+    private string? CheckSignature(CertificateDocument ca)
     {
         if (!IssuerName.AsSpan().SequenceEqual(ca.SubjectName))
         {

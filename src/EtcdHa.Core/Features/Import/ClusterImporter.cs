@@ -212,6 +212,12 @@ internal sealed partial class ClusterImporter(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
+    /// <summary>Checks the health of the etcd on one host, with that host's client certificate.</summary>
+    public Task<EtcdEndpointHealth> CheckAsync(ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
+        => QueryAsync(
+            hosts, seed, first, (probe, endpoint, access) => probe.CheckAsync(known, endpoint, access, cancellationToken),
+            cancellationToken);
+
     // Returns the cluster ID. This method first tries to read the ID from a member's data directory, because that works even without a
     // quorum. If the host has no data at etcd's --data-dir path, this method asks etcd for the ID instead. That can happen if a volume
     // mount maps --data-dir to a different path on the host.
@@ -223,9 +229,7 @@ internal sealed partial class ClusterImporter(
         DataDirectoryState data = await session.QueryAsync(
             DataDirectoryState.Query(topology, topology.Members.First(m => m.Name == entry.Name)), cancellationToken);
         return data.Metadata is { } ids && EtcdIds.Hex(ids.MemberId) == entry.Id ? EtcdIds.Hex(ids.ClusterId)
-            : (await QueryAsync(
-                hosts, seed, first, (probe, endpoint, access) => probe.CheckAsync(known, endpoint, access, cancellationToken),
-                cancellationToken)).ClusterId;
+            : (await CheckAsync(hosts, seed, first, cancellationToken)).ClusterId;
     }
 
     private async Task<T> QueryAsync<T>(

@@ -15,7 +15,8 @@ internal static class ClusterRecognition
     /// <param name="stale">The outdated topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>
     /// <param name="hosts">The hosts of that topology that responded.</param>
-    public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts)
+    /// <param name="withQuorum">The IDs of the clusters that have a quorum.</param>
+    public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts, params string[] withQuorum)
     {
         IGrouping<string, SurveyedHost>[] clusters =
             [.. hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!).OrderByDescending(g => g.Count())];
@@ -23,10 +24,12 @@ internal static class ClusterRecognition
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
         // A restore changes the cluster ID, so also recognize the cluster by its CA and member names, which a restore keeps. A host that
-        // was not restored still has the old ID. So if the hosts report different cluster IDs, prefer the ID that most hosts report.
+        // was not restored still has the old ID. So if the hosts report different cluster IDs, prefer the cluster that has a quorum, and
+        // then the ID that most hosts report.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
-        string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
+        string? id = related.Where(g => withQuorum.Contains(g.Key)).MaxBy(g => g == known)?.Key
+            ?? related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
         if (id is not null)
         {
             return id;

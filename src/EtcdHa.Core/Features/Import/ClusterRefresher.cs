@@ -45,7 +45,7 @@ internal sealed class ClusterRefresher(
             ? given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
             : given;
         await SurveyAsync(given.Members, cancellationToken);
-        string id = ClusterRecognition.Identify(stale, ca, Hosts) ?? throw NotFound();
+        string id = ClusterRecognition.Identify(stale, ca, Hosts, await WithQuorumAsync(cancellationToken)) ?? throw NotFound();
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
         await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
 
@@ -165,7 +165,8 @@ internal sealed class ClusterRefresher(
         await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
         configured = ConfiguredMembers(HostsOfCluster(id));
         IReadOnlyList<EtcdClusterMember>?[] lists = await Task.WhenAll(
-            HostsOfCluster(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
+            HostsOfCluster(id).Where(h => h.IsEtcdRunning)
+                .Select(h => TryAsync(h, hosts => importer.ListAsync(hosts, h.Via, h.Files, cancellationToken))));
         if (lists.OfType<IReadOnlyList<EtcdClusterMember>>()
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First() is not { } listed)
@@ -188,12 +189,22 @@ internal sealed class ClusterRefresher(
         ];
     }
 
-    private async Task<IReadOnlyList<EtcdClusterMember>?> TryListAsync(SurveyedHost host, CancellationToken cancellationToken)
+    // Returns the IDs of the clusters that have a quorum. They are needed only if the hosts have the data of different clusters.
+    private async Task<string[]> WithQuorumAsync(CancellationToken cancellationToken)
+    {
+        bool isAmbiguous = Hosts.Select(h => h.ClusterId).OfType<string>().Distinct().Count() > 1;
+        EtcdEndpointHealth?[] rows = await Task.WhenAll(Hosts.Where(h => isAmbiguous && h.IsEtcdRunning)
+            .Select(h => TryAsync(h, hosts => importer.CheckAsync(hosts, h.Via, h.Files, cancellationToken))));
+        return [.. rows.Select(row => row?.HasQuorum == true ? row.ClusterId : null).OfType<string>()];
+    }
+
+    private async Task<T?> TryAsync<T>(SurveyedHost host, Func<ClusterHosts, Task<T>> query)
+        where T : class
     {
         try
         {
             await using ClusterHosts hosts = Connect();
-            return await importer.ListAsync(hosts, host.Via, host.Files, cancellationToken);
+            return await query(hosts);
         }
         catch (EtcdHaException e)
         {

@@ -32,7 +32,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             LeftOut =
             [
                 .. down[false].Select(m => new Failure(
-                    new EtcdClusterException(EtcdError.MemberNotStartable, m.Member, m.Reason, m.Remedy), m.Member)),
+                    new EtcdClusterException(EtcdError.MemberNotStartable, m.Member, m.Reason), m.Member)),
             ],
         };
     }
@@ -57,6 +57,6 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);
         }
 
-        (await Context.StatusOfAsync(view, startable, cancellationToken)).ForEach(Context.Events.Detail);
+        Array.ForEach(await Context.StatusOfAsync(view, startable, cancellationToken), Context.Events.Detail);
     }
 }

@@ -34,6 +34,7 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
         await Context.ForEachHostAsync(members, async (member, token)
             => await MemberStop.StopAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), Topology, member, token),
             cancellationToken);
-        (await Context.StatusOfAsync(await ObserveAsync(cancellationToken), members, cancellationToken)).ForEach(Context.Events.Detail);
+        ClusterView view = await ObserveAsync(cancellationToken);
+        Array.ForEach(await Context.StatusOfAsync(view, members, cancellationToken), Context.Events.Detail);
     }
 }

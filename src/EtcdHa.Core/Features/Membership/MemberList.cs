@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Spec.Topology;
 
@@ -44,23 +45,12 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
         // Throw if the staging folder has no CA. Without this check, installing the member would create a new CA, and the other members
         // would not trust the member's certificates.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
-        EtcdMember[] expected = [.. context.Topology.Members.Where(m => m.Name != before.Name)];
-        string[] differences =
-        [
-            .. list.Cluster.Members.Except([list.Find(before), list.Find(after)]).OfType<EtcdQuorumMember>()
-                .Where(m => m.IsLearner || !expected.Any(e => list.Find(e) == m))
-                .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
-            .. expected.Where(m => list.Find(m) is null).Select(m => $"{m} is not a member at {m.PeerUrl(context.Topology)}"),
-        ];
+        string[] differences = [.. MemberListRule.Differences(list.Cluster, before, after)];
         return differences.Length == 0 ? list : throw list.Differs(string.Join("; ", differences));
     }
 
-    /// <summary>
-    /// Finds the entry in etcd's member list that has the same peer URL as the given member of the topology. The search does not use the
-    /// member's name, because a different member may have taken over that name.
-    /// </summary>
-    public EtcdQuorumMember? Find(EtcdMember member)
-        => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
+    /// <summary>Finds the entry in etcd's member list that has the peer URL of the given member of the topology.</summary>
+    public EtcdQuorumMember? Find(EtcdMember member) => MemberListRule.Find(cluster, member);
 
     /// <summary>
     /// Returns the entry in etcd's member list for a voting member that is being changed. The entry may have the peer URL from either

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
@@ -47,7 +48,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             Bootstrapped(topology, InitialClusterToken.New(RandomNumberGenerator.GetBytes)), source,
             await ObserveHostsAsync(topology, cancellationToken));
         await quorumGuard.RequireAsync(state.Members, NextStartRule.WithNewManifest, cancellationToken);
-        if (state.Members.Length <= state.Missing.Length)
+        if (!QuorumRule.IsMajority(state.Members.Length, topology.Members.Count))
         {
             string names = string.Join(", ", state.Missing.AsEnumerable());
             throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
@@ -73,8 +74,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
         // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
         // restore is not needed.
-        EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
-        if (able.Length > context.Topology.Members.Count / 2)
+        EtcdMember[] able = RestoreRule.Recoverable(
+            context.Topology, state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Stored);
+        if (able.Length > 0)
         {
             throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
         }

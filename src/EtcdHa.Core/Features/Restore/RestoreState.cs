@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.DataDirectory;
 
@@ -10,6 +12,9 @@ namespace EtcdHa.Core.Features.Restore;
 internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark, MemberState State)
 {
     public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
+
+    public StoredData Stored => new(
+        Data.Metadata, Mark, State.IsRunning || State.Found.Intersect([State.Paths.Manifest, MemberSteps.StoppedManifestPath]).Any());
 }
 
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>

@@ -12,7 +12,7 @@ internal sealed record ClusterReport
     /// The version of the report's JSON schema. The minor number increases when keys are added. The major number increases when a key is
     /// removed or changed.
     /// </summary>
-    public const string CurrentVersion = "1.4";
+    public const string CurrentVersion = "1.5";
 
     public string SchemaVersion { get; } = CurrentVersion;
     public required ReportOrigin Origin { get; init; }
@@ -56,4 +56,12 @@ internal enum ReportSeverity
     Warning,
 }
 
-internal sealed record ReportFinding(ReportSeverity Severity, string? Member, string Text);
+internal sealed record ReportFinding(ReportSeverity Severity, string? Member, string Text)
+{
+    /// <summary>The <see cref="EtcdFindingId"/>; null if the finding is a difference between the topology and the hosts' files.</summary>
+    public string? Id { get; init; }
+
+    public IReadOnlyList<string> NextSteps { get; init; } = [];
+
+    public string? Runbook { get; init; }
+}

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
@@ -11,14 +11,9 @@ namespace EtcdHa.Core.Features.Status;
 /// Creates a cluster report by inspecting the hosts, querying the etcd endpoints, and comparing the results with the topology. Changes
 /// nothing.
 /// </summary>
-internal sealed class ClusterReporter(ClusterContext context)
+/// <param name="facts">The facts for the diagnosis, including the backups and the control plane.</param>
+internal sealed class ClusterReporter(ClusterContext context, StatusFacts facts)
 {
-    /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
-    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
-
-    /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
-    public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
-
     /// <summary>Inspects the hosts and creates the cluster report.</summary>
     /// <param name="queryHealth">Checks the health of the etcd endpoints. Null to skip the health check.</param>
     public async Task<ClusterReport> MakeAsync(
@@ -32,16 +27,15 @@ internal sealed class ClusterReporter(ClusterContext context)
         Task<IReadOnlyList<EtcdEndpointHealth>>? healthQuery = queryHealth?.Invoke(cancellationToken);
         IReadOnlyList<ReportedHost> seen = await ObserveAsync(request, cancellationToken);
         (EtcdPlan? pending, string? problem) = await CompareAsync(request, seen, cancellationToken);
-        EtcdBackupSchedule? schedule = request.Topology.BackupSchedule is null
-            ? null : await BackupSchedule.ObserveAsync(request.Topology, context.Hosts, context.Clock, cancellationToken);
         IReadOnlyList<EtcdEndpointHealth> rows = healthQuery is null ? [] : await healthQuery;
         return ReportBuilder.Build(
             new ReportMaterial(request.Topology, seen, rows, origin with { CreatedAt = context.Clock.GetUtcNow() })
             {
                 HealthProblem = healthProblem,
-                ControlPlane = ControlPlane,
-                Backups = Backups,
-                BackupSchedule = schedule,
+                Findings = ClusterDiagnosis.Of(facts),
+                ControlPlane = facts.ControlPlane,
+                Backups = facts.Backups ?? [],
+                BackupSchedule = facts.Schedule,
                 Pending = pending,
                 PendingProblem = problem,
                 Run = run,

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>The certificates that the API server on one control plane host uses for etcd.</summary>

@@ -1,8 +1,13 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+
 namespace EtcdHa.Core.Features.Status;
 
 internal sealed record ReportMaterial(
     EtcdTopology Topology, IReadOnlyList<ReportedHost> Hosts, IReadOnlyList<EtcdEndpointHealth> Health, ReportOrigin Origin)
 {
+    /// <summary>The result of the diagnosis.</summary>
+    public IReadOnlyList<EtcdFinding> Findings { get; init; } = [];
+
     /// <summary>The reason why the health of the etcd endpoints was not checked for the report. Null if the health was checked.</summary>
     public string? HealthProblem { get; init; }
 

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
@@ -29,8 +28,9 @@ internal static class ReportSummarizer
             PendingChanges = material.Pending?.Steps.Count,
             PendingProblem = material.PendingProblem,
             FirstExpiry = FirstExpiry(report, material),
-            Findings = [.. Findings(report, material).OrderBy(f => f.Severity)],
-            Notes = material.ControlPlane.Count == 0 ? [ControlPlaneRules.NotListed] : [],
+            Findings =
+                [.. material.Findings.Where(f => f.IsProblem).Select(Of).Concat(Deviations(report, material)).OrderBy(f => f.Severity)],
+            Notes = [.. material.Findings.Where(f => !f.IsProblem).Select(f => f.ToString())],
         };
     }
 
@@ -49,7 +49,17 @@ internal static class ReportSummarizer
             => new(notAfter, DaysLeft(notAfter, report.Origin), name, where);
     }
 
-    private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
+    private static ReportFinding Of(EtcdFinding finding)
+        => new(finding.Severity == EtcdFindingSeverity.Critical ? ReportSeverity.Problem : ReportSeverity.Warning,
+            finding.Member, finding.Evidence)
+        {
+            Id = finding.Id.ToString(),
+            NextSteps = [.. finding.Actions.Select(action => action.ToString())],
+            Runbook = finding.Runbook,
+        };
+
+    // Returns the findings that only the report has: the differences between the topology and the files on the hosts.
+    private static IEnumerable<ReportFinding> Deviations(ClusterReport report, ReportMaterial material)
     {
         if (material.HealthProblem is { } healthProblem)
         {
@@ -66,11 +76,6 @@ internal static class ReportSummarizer
             yield return new(ReportSeverity.Warning, null, $"the hosts differ from the topology. {pending.Summary}");
         }
 
-        if (material.BackupSchedule is { State: not EtcdBackupScheduleState.Ok } schedule)
-        {
-            yield return new(ReportSeverity.Problem, null, $"the state of the backup schedule is {schedule.State}: {schedule.Reason}");
-        }
-
         if (report.Backups.Files is [{ Verified: false } newest, ..])
         {
             yield return new(ReportSeverity.Warning, null, $"the newest backup is not verified: {newest.Path}");
@@ -78,26 +83,6 @@ internal static class ReportSummarizer
 
         foreach (ReportMember member in report.Members)
         {
-            if (member.Host.Problem is { } problem)
-            {
-                yield return new(ReportSeverity.Problem, member.Name, $"the host could not be inspected: {problem}");
-            }
-            else if (member.Host.KubeletState is { } state and not "active (running)")
-            {
-                yield return new(ReportSeverity.Problem, member.Name, $"the kubelet is {state}");
-            }
-
-            if (member.Health is { Healthy: false } health)
-            {
-                string why = health.Error ?? string.Join(", ", health.Alarms);
-                yield return new(ReportSeverity.Problem, member.Name, $"{health.Endpoint} is not healthy: {why}");
-            }
-
-            if (member.Health?.Warning is { } warning)
-            {
-                yield return new(ReportSeverity.Warning, member.Name, warning);
-            }
-
             if (member.Host.Image is { } image && image != report.Cluster.Image)
             {
                 yield return new(
@@ -110,40 +95,19 @@ internal static class ReportSummarizer
             yield return new(ReportSeverity.Problem, file.Member, $"{file.Path}: {string.Join("; ", file.Findings)}");
         }
 
-        IEnumerable<ReportFinding> ofControlPlane = material.ControlPlane.SelectMany(host => host.Findings);
-        foreach (ReportFinding finding in Certificates(report).Concat(ofControlPlane).Concat(Differences(report)))
+        foreach (ReportFinding finding in Differences(report))
         {
             yield return finding;
         }
     }
 
-    private static IEnumerable<ReportFinding> Certificates(ClusterReport report)
-    {
-        foreach (ReportCertificate certificate in report.Certificates)
-        {
-            int days = DaysLeft(certificate, report.Origin);
-            (string what, string day) = ($"the certificate {certificate.Name}", ReportText.Day(certificate.NotAfter));
-            if (days < 0)
-            {
-                yield return new(ReportSeverity.Problem, certificate.Member, $"{what} expired on {day}");
-            }
-            else if (days < FewDays)
-            {
-                string left = Plural.Of(days, "day");
-                yield return new(ReportSeverity.Warning, certificate.Member, $"{what} expires on {day}, in {left}");
-            }
-        }
-    }
-
-    // Returns a finding for each value that should be the same on all hosts but differs, such as the etcd version or the CA.
+    // Returns a finding for each value that should be the same on all hosts but differs, such as the kubelet version or the CA.
     private static IEnumerable<ReportFinding> Differences(ClusterReport report)
     {
         (string What, IEnumerable<(string Member, string? Value)> Values)[] shared =
         [
-            ("the etcd version", report.Members.Select(m => (m.Name, m.Health?.Version))),
             ("the kubelet version", report.Members.Select(m => (m.Name, m.Host.KubeletVersion))),
             ("the image digest", report.Members.Select(m => (m.Name, m.Host.ImageDigest))),
-            ("the cluster ID", report.Members.Select(m => (m.Name, m.Health?.ClusterId))),
             ("the CA",
                 report.Certificates.Where(c => c.Name == KubeadmCertificates.CaName).Select(c => (c.Member, (string?)c.Sha256))),
         ];

@@ -36,17 +36,26 @@ internal static class StatusMetrics
     {
         (string Labels, EtcdClusterStatus Cluster)[] worst =
         [
-            .. clusters.GroupBy(s => $"{{cluster=\"{Escaped(s.Cluster)}\",endpoint=\"{StatusReport.Endpoint(s)}\"}}")
+            .. clusters.GroupBy(s => $"cluster=\"{Escaped(s.Cluster)}\",endpoint=\"{StatusReport.Endpoint(s)}\"")
                 .Select(same => (same.Key, same.MaxBy(s => (s.State, s.Time))!)),
         ];
-        return All.SelectMany(metric => (string[])
+        return
         [
-            $"# HELP etcdha_cluster_{metric.Name} {metric.Help}",
-            $"# TYPE etcdha_cluster_{metric.Name} gauge",
-            .. worst.Select(s => (s.Labels, Value: metric.Value(s.Cluster))).Where(s => s.Value is not null)
-                .Select(s => string.Create(CultureInfo.InvariantCulture, $"etcdha_cluster_{metric.Name}{s.Labels} {s.Value}")),
-        ]);
+            .. All.SelectMany(metric => Metric(metric.Name, metric.Help, worst.Select(s => (s.Labels, metric.Value(s.Cluster))))),
+            .. Metric(
+                "findings", "Number of findings of the diagnosis, by ID and severity.",
+                worst.SelectMany(s => s.Cluster.Findings.GroupBy(f => $"{s.Labels},id=\"{f.Id}\",severity=\"{f.Severity}\""))
+                    .Select(same => (same.Key, (double?)same.Count()))),
+        ];
     }
+
+    private static string[] Metric(string name, string help, IEnumerable<(string Labels, double? Value)> samples) =>
+    [
+        $"# HELP etcdha_cluster_{name} {help}",
+        $"# TYPE etcdha_cluster_{name} gauge",
+        .. samples.Where(s => s.Value is not null)
+            .Select(s => string.Create(CultureInfo.InvariantCulture, $"etcdha_cluster_{name}{{{s.Labels}}} {s.Value}")),
+    ];
 
     private static string Escaped(string label) => label.Replace("\\", "\\\\", StringComparison.Ordinal)
         .Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);

@@ -45,10 +45,10 @@ internal static class StatusReport
     ];
 
     // Returns the Nagios exit code for the state of the clusters. The code is WARNING if a member has failed, and CRITICAL if the quorum is
-    // lost or a database is full. These severities follow etcd's own alert rules (contrib/mixin in the etcd repository). If no cluster was
-    // checked, the code is UNKNOWN, so that a broken monitoring job does not report OK.
+    // lost or a finding is critical, such as a full database. These severities follow etcd's own alert rules (contrib/mixin in the etcd
+    // repository). If no cluster was checked, the code is UNKNOWN, so that a broken monitoring job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
-        => clusters.Any(s => s.State == EtcdClusterState.NoQuorum || s.Alarms.Count > 0) ? 2
+        => clusters.Any(s => s.State != EtcdClusterState.Unknown && s.Findings.Any(f => f.Severity == EtcdFindingSeverity.Critical)) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
             : clusters.Any(s => s.State != EtcdClusterState.Ok) ? 1
             : 0;
@@ -80,6 +80,15 @@ internal static class StatusReport
             PendingMembers = s.Quorum.IsMemberListKnown ? s.PendingMembers : null,
             s.Notes,
             s.Time,
+            Findings = s.Findings.Select(f => new
+            {
+                f.Id,
+                f.Severity,
+                f.Member,
+                f.Evidence,
+                f.Runbook,
+                Actions = f.Actions.Select(a => new { a.Condition, a.Description, a.Command, a.DataLoss }),
+            }),
         }),
     }).TrimEnd();
 
@@ -101,6 +110,8 @@ internal static class StatusReport
         [
             $"ETCD {verdict} - {text.Replace('|', '/')} | {string.Join(' ', figures)}",
             .. clusters.Where(s => clusters.Length > 1 && s.State != EtcdClusterState.Ok).Select(s => Sentence(s).Replace('|', '/')),
+            .. clusters.SelectMany(
+                s => s.NextSteps.Take(1), (s, step) => $"Next step for {s.Cluster}: {step.Description}".Replace('|', '/')),
             .. Notes(clusters).Select(note => note.Replace('|', '/')),
         ];
     }

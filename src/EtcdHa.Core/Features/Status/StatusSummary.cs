@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Features.Status;
 
@@ -18,8 +16,15 @@ internal static class StatusSummary
         .. Section("Problems", cluster.Problems.Select(problem => $"  ! {problem}")),
         .. Section("Advisories", cluster.Advisories.Select(advisory => $"  ! {advisory}")),
         .. Section("Notes", cluster.Notes.Select(note => $"  - {note}")),
-        .. Section("Next steps", NextSteps(cluster).SelectMany(step => (string[])[$"  - {step.Text}", $"      {step.Command}"])),
+        .. Section("Next steps", [.. Steps(cluster.NextSteps), .. Runbook(cluster.Findings)]),
     ];
+
+    /// <summary>Returns recommended actions as a list. Each item has the description, the data loss and the command.</summary>
+    public static IEnumerable<string> Steps(IEnumerable<EtcdAction> actions) => actions.SelectMany(action => (string?[])
+    [
+        $"  - {action.Description}{(action.DataLoss.Length > 0 ? $" You lose {action.DataLoss}." : "")}",
+        action.Command.Length > 0 ? $"      {action.Command}" : null,
+    ]).OfType<string>();
 
     /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
     public static string Quorum(EtcdQuorum quorum)
@@ -31,7 +36,8 @@ internal static class StatusSummary
         .. quorum.Members.OrderBy(m => m.DisplayName, StringComparer.Ordinal).Select(m => (string[])
         [
             m.DisplayName,
-            m.Member is null || ClusterStatus.HasMoved(m, quorum.Topology) ? string.Join(", ", m.PeerUrls) : m.Member.Address,
+            m.Member is not null && (m.PeerUrls.Count == 0 || MemberListRule.Find(quorum, m.Member) == m)
+                ? m.Member.Address : string.Join(", ", m.PeerUrls),
             m.ServingState == EtcdServingState.Serving ? "healthy"
                 : !m.HasStarted ? "never started"
                 : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
@@ -68,70 +74,8 @@ internal static class StatusSummary
         }
     }
 
-    private static IEnumerable<(string Text, string Command)> NextSteps(EtcdClusterStatus cluster)
-    {
-        if (cluster is { State: EtcdClusterState.Unknown, Topology.ClusterId: null, Quorum.ClusterId: null })
-        {
-            yield return ("If the cluster has not been installed yet:", CommandText.For(cluster.Topology, "Install-EtcdCluster"));
-        }
-
-        if (cluster.State is EtcdClusterState.NoQuorum or EtcdClusterState.Unknown)
-        {
-            yield return ("Check each member and its host:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
-            yield return (
-                cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
-                CommandText.For(cluster.Topology, "Get-EtcdRecoveryOption"));
-
-            // The cluster has no quorum, so do not go on to suggest commands for troubleshooting individual members. Those commands work
-            // only if the cluster has quorum.
-            yield break;
-        }
-
-        if (cluster.StagingPath is { } staging && DiffersFromTopology(cluster.Quorum))
-        {
-            yield return (
-                "If the members were changed from another workstation, update the topology and the staging folder:",
-                CommandText.Refresh(cluster.Topology, staging));
-        }
-
-        foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.ServingState != EtcdServingState.Serving))
-        {
-            yield return member is { HasStarted: false, Member: { } added }
-                ? ($"If the host of {added} is ready, finish adding the member:",
-                    CommandText.For(cluster.Topology, "Repair-EtcdMember", $"-Member {added}"))
-                : ($"Find out why {member.DisplayName} is not healthy:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
-            if (member.Member is { Name: var name } && !Answers(member))
-            {
-                yield return (
-                    $"If the host of {name} is gone permanently, replace it:",
-                    CommandText.For(cluster.Topology, "Repair-EtcdMember", $"-Member {name} -Address <new host>"));
-            }
-        }
-
-        if (cluster.Versions.Select(EtcdImage.VersionOf).OfType<Version>().Distinct().ToArray() is { Length: > 1 } versions)
-        {
-            bool isDowngrade = cluster.Quorum.Members.Any(m => m.Health?.DowngradeTarget is not null);
-            yield return (
-                $"The members run different etcd versions. To finish the {(isDowngrade ? "downgrade" : "upgrade")}:",
-                CommandText.For(
-                    cluster.Topology, "Update-EtcdCluster",
-                    isDowngrade ? $"-EtcdVersion {versions.Min()} -Downgrade" : $"-EtcdVersion {versions.Max()}"));
-            yield return ("To roll back instead:", CommandText.For(cluster.Topology, "Update-EtcdCluster", "-Undo"));
-        }
-
-        if (cluster.Alarms.Count > 0)
-        {
-            yield return ("Show the alarms and how to clear them:", CommandText.For(cluster.Topology, "Get-EtcdAlarm"));
-        }
-
-        if (cluster.CertificateNotAfter < cluster.Time + CertificateReview.ExpiryWarningPeriod)
-        {
-            yield return ("List the certificates and their expiry dates:", CommandText.For(cluster.Topology, "Get-EtcdCertificate"));
-        }
-    }
-
-    private static bool DiffersFromTopology(EtcdQuorum quorum) => quorum.Members.Count != quorum.Topology.Members.Count
-        || quorum.Members.Any(m => m.Member?.Name != m.DisplayName || ClusterStatus.HasMoved(m, quorum.Topology));
+    private static IEnumerable<string> Runbook(IEnumerable<EtcdFinding> findings)
+        => findings.Where(f => f is { IsProblem: true, Actions.Count: > 0 }).Take(1).Select(f => $"  Runbook: Get-Help {f.Runbook}");
 
     private static string[] Section(string? heading, IEnumerable<string> content)
         => content.ToArray() is not { Length: > 0 } lines ? [] : heading is null ? ["", .. lines] : ["", heading, .. lines];

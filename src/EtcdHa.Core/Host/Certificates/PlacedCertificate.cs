@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
@@ -20,8 +21,14 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 
         """;
 
+    // The safety rules and the diagnosis read each certificate many times, so each text is parsed only once.
+    private static readonly ConditionalWeakTable<string, IReadOnlyList<CertificateDocument?>> Parsed = [];
+
+    /// <summary>All certificates in the PEM file, with null in place of a damaged one.</summary>
+    public IReadOnlyList<CertificateDocument?> Documents => Parsed.GetValue(Pem, CertificateDocument.ReadAll);
+
     /// <summary>The first certificate in the PEM file; null if that certificate cannot be parsed.</summary>
-    public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
+    public CertificateDocument? Document => Documents is [var first, ..] ? first : null;
 
     /// <summary>
     /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
@@ -50,7 +57,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
             || own.CommonName != other.CommonName
-            || !CertificateDocument.ReadAll(ca.Pem).Any(issuer => issuer is not null && own.WhyNotSignedBy(issuer) is null))
+            || !ca.Documents.Any(issuer => issuer is not null && own.WhyNotSignedBy(issuer) is null))
         {
             return false;
         }
@@ -63,5 +70,5 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }
 
-    private IEnumerable<string> Fingerprints => CertificateDocument.ReadAll(Pem).OfType<CertificateDocument>().Select(c => c.Sha256);
+    private IEnumerable<string> Fingerprints => Documents.OfType<CertificateDocument>().Select(c => c.Sha256);
 }

@@ -3,6 +3,9 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Builds the PowerShell command lines that messages suggest to the operator.</summary>
 internal static class CommandText
 {
+    /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
+    public const string StagingName = "etcd-staging";
+
     /// <summary>Returns a command line that runs a cmdlet on a cluster, and that the operator can paste into PowerShell.</summary>
     /// <param name="topology">The cluster. If the topology was not read from a file, the command takes it from <c>$topology</c>.</param>
     /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
@@ -18,6 +21,15 @@ internal static class CommandText
     public static string Refresh(EtcdTopology topology, string stagingPath)
         => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
             + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
+
+    /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
+    public static string Argument(string text)
+    {
+        // PowerShell would read a word such as 1e5 or 10kb as a number, and convert it back to a different text.
+        bool isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')
+            && (char.IsAsciiLetter(text[0]) || (char.IsAsciiDigit(text[0]) && text.Count(c => c == '.') > 1));
+        return isPlain ? text : Quote(text);
+    }
 
     /// <summary>Returns a text as a single-quoted PowerShell string.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";

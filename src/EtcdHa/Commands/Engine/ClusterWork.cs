@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -67,7 +68,16 @@ internal sealed class ClusterWork(
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
         var guard = new ClusterGuard(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
-        await guard.CheckAsync(cancellationToken);
+        try
+        {
+            await guard.CheckAsync(cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            await AdviseAsync(e, topology, cancellationToken);
+            throw;
+        }
+
         if (run is not null)
         {
             await guard.FinishBookkeepingAsync(RunOf(run.On(topology)), cancellationToken);
@@ -145,9 +155,14 @@ internal sealed class ClusterWork(
                 pipeline.WriteObject(operation);
             }
         }
-        catch (ProcedureFailedException e) when (e.Operation.Outcome != EtcdRunOutcome.Refused)
+        catch (ProcedureFailedException e)
         {
-            pipeline.WriteObject(e.Operation);
+            if (e.Operation.Outcome != EtcdRunOutcome.Refused)
+            {
+                pipeline.WriteObject(e.Operation);
+            }
+
+            await AdviseAsync(e.Cause.Error, e.Operation.Topology, cancellationToken);
             throw;
         }
     }
@@ -194,9 +209,20 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>Checks the API servers' certificates on the control plane hosts.</summary>
-    public Task<IReadOnlyList<ControlPlaneCheck>> CheckControlPlaneAsync(CancellationToken cancellationToken)
-        => ControlPlaneCheck.RunAsync(topology, connector, targets, TimeSpan.FromSeconds(30), DateTimeOffset.UtcNow, cancellationToken);
+    /// <summary>Collects the facts for the diagnosis of the cluster. Changes nothing.</summary>
+    public Task<StatusFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
+        => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken);
+
+    private ClusterStatusReader Reader(StatusOptions options) => new(connector, targets, options, TimeProvider.System);
+
+    // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
+    private async Task AdviseAsync(Exception error, EtcdTopology current, CancellationToken cancellationToken)
+    {
+        if (error is EtcdHaException own && ErrorAdvice.Applies(own))
+        {
+            ErrorAdvice.Add(own, await Reader(new()).ReadAsync(current, stagingPath, cancellationToken));
+        }
+    }
 
     private EtcdClusterClient NewClient() => new(new SshAccess(connector, targets).ProbeFor(topology), Hosts, stagingPath, ResponseTimeout);
 

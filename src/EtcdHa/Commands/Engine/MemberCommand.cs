@@ -14,8 +14,6 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
-    private const string StagingName = "etcd-staging";
-
     private readonly List<MemberWork> _work = [];
     private readonly HashSet<(EtcdTopology, string, EtcdMember?)> _seen = [];
     private readonly List<KnownTopology> _known = [];
@@ -55,7 +53,7 @@ public abstract class MemberCommand : AsyncCmdlet
     {
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";
         bool isStaging = topology?.Path is { } path && new StagingFolder(folder).IsTopology(path, topology);
-        return isStaging ? folder : Path.Combine(folder, StagingName);
+        return isStaging ? folder : Path.Combine(folder, CommandText.StagingName);
     }
 
     /// <summary>

@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Paths;
 
@@ -10,8 +12,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no
 /// data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</para>
-/// <para>This cmdlet changes nothing. To use an option, run the command in its Command property. If you stopped a member with
-/// Stop-EtcdMember, start that member with Start-EtcdMember instead.</para>
+/// <para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command
+/// would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</para>
 /// <para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the
 /// restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology,
 /// that snapshot is listed last, for information only.</para>
@@ -38,7 +40,9 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Finding recovery options";
-    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    // An interrupted restore can leave the topology and the staging folder with different tokens. The diagnosis reports that.
+    private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect() => _files =
     [
@@ -48,8 +52,8 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var options = new RecoveryOptions(cluster.Context);
-        IReadOnlyList<EtcdRecoveryOption> found = await options.FindAsync(Snapshots(cluster, cancellationToken), cancellationToken);
+        StatusFacts facts = await cluster.ReadFactsAsync(new() { Snapshots = Snapshots(cluster, cancellationToken) }, cancellationToken);
+        IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts, snapshot => new BackupFiles(snapshot.Path).Read()?.Time);
         foreach (EtcdRecoveryOption option in found)
         {
             cluster.Pipeline.WriteObject(option);

@@ -25,19 +25,25 @@ public abstract class ClusterStatusCommand : SshCommand
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
-    /// Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the
-    /// staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is
-    /// encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.
+    /// Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.
     /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
     /// <summary>
-    /// How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as
-    /// 90s or 5m, or a number of seconds.
+    /// Queries only etcd, and does not inspect the hosts over SSH. Disk space, certificate files, settings, unfinished operations,
+    /// scheduled backups and the control plane are then listed as not checked.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter SkipHostCheck { get; set; }
+
+    /// <summary>
+    /// How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a
+    /// duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a
+    /// passphrase prompt counts toward the timeout.
     /// </summary>
     [Parameter, Duration(1, 3600)]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The maximum number of clusters to query in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
@@ -71,11 +77,18 @@ public abstract class ClusterStatusCommand : SshCommand
         // open until the pipeline ends. With many clusters, that could be thousands of open connections.
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-        ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
-            ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, Timeout, TimeProvider.System);
+        var reader = new ClusterStatusReader(ssh, Targets, StatusOptions.Within(Timeout) with
+        {
+            Route = ThroughSsh ? EtcdRoute.Ssh : EtcdRoute.Direct,
+            SkipsHosts = SkipHostCheck,
+            ChecksBackupsAndControlPlane = true,
+            Backups = BackupPath.Length > 0 ? backups : null,
+            BackupFolder = _backupFolders.Find(Directory.Exists),
+            Snapshots = [.. backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => b.Snapshot)],
+        }, TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Querying clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
-            async (cluster, _, token) => report(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),
+            async (cluster, _, token) => report(await reader.ReadAsync(cluster.Topology, cluster.StagingPath, token)),
             cancellationToken, unit: "clusters");
     }
 }

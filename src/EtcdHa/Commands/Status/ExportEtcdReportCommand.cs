@@ -166,11 +166,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, run?.Plan.Settings ?? Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
-        var reporter = new ClusterReporter(cluster.Context)
-        {
-            ControlPlane = await cluster.CheckControlPlaneAsync(cancellationToken),
-            Backups = _backups,
-        };
+        StatusOptions options = new() { Backups = BackupPath.Length > 0 ? _backups : null, ChecksBackupsAndControlPlane = true };
+        var reporter = new ClusterReporter(cluster.Context, await cluster.ReadFactsAsync(options, cancellationToken));
         ClusterReport report = await reporter.MakeAsync(
             request,
             run,
@@ -184,7 +181,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
 
         // If the report lists problems, tell the user that it was still written. After an error about an unreachable host, the user could
         // otherwise assume that the export failed.
-        if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
+        if (report.Summary.Findings.Count is > 0 and int problems)
         {
             cluster.Pipeline.WriteWarning(
                 $"The report was written to {string.Join(" and ", files.Paths)}. It lists {Plural.Of(problems, "problem")}.");

@@ -8,20 +8,21 @@ namespace EtcdHa.Commands;
 /// cluster, and Format-List shows all properties. The Quorum property has the details of the quorum and of each member.</para>
 /// <para>A cluster of n voting members needs n / 2 + 1 healthy voting members for quorum.</para>
 /// <para>The State property has one of five values. Ok means that all members are healthy, the cluster tolerates the failure of a member,
-/// and no problem was found. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one
-/// more member failure would stop the cluster, or that an etcd alarm blocks writes. NoQuorum means that the cluster has lost quorum.
-/// Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</para>
-/// <para>The cmdlet reports a problem if a member is unhealthy, is still a learner, or lags by 5000 Raft log entries. It also reports a
-/// problem if the members run different minor versions of etcd, if a database has reached 80% of its quota, or if a certificate expires
-/// within 30 days. The expiry check covers the CA certificate and the server certificates. It also covers the peer certificates if the peer
-/// port (2380) is reachable from this computer.</para>
-/// <para>If the topology has a backup schedule, the cmdlet also reports missing, failing or stale backups (see Get-EtcdBackupSchedule). If
-/// the topology lists control plane hosts, the cmdlet also reports an API server certificate that is invalid, expires within 30 days or
-/// cannot be checked. For these two checks, the cmdlet logs in to the hosts over SSH.</para>
-/// <para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder. Use -ThroughSsh if
-/// etcd's client port is not reachable from this computer. Also use -ThroughSsh if the staging folder has no client certificate, for
-/// example after Import-EtcdCluster. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the
-/// other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</para>
+/// and no check failed or found a problem. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk
+/// means that one more member failure would stop the cluster, or that a problem is critical. NoQuorum means that the cluster has lost
+/// quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</para>
+/// <para>Through etcd, the cmdlet checks the quorum, each member's health and lag, the alarms, the database quota, and whether all members
+/// have the same data. Over SSH, it checks each host's free disk space, certificates, kubelet, dangerous etcd flags and unfinished
+/// operations. It also checks the scheduled backups and the API servers' client certificates, if the topology has them. A check that was
+/// skipped or has failed is listed with the reason.</para>
+/// <para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A
+/// command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose
+/// Condition is true, and then run the cmdlet again.</para>
+/// <para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's
+/// host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts.
+/// If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology
+/// cannot be read, the cmdlet writes a non-terminating error.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
 /// <summary>Check the health of a cluster</summary>

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Diagnosis;
 
 namespace EtcdHa.Commands;
 
@@ -30,16 +30,10 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var observer = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
-        ClusterView view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
-        if (view.Hosts.Count < cluster.Topology.Members.Count)
-        {
-            // Query the cluster a second time, because some hosts did not respond to the first query. Their SSH login may still have been
-            // in progress when the first query stopped waiting.
-            view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
-        }
-
+        StatusFacts facts = await cluster.ReadFactsAsync(new(), cancellationToken);
         cluster.Pipeline.WriteObjects(
-            await cluster.Context.StatusOfAsync(view, Member is null ? null : cluster.Members, cancellationToken));
+            from status in MemberStatuses.Of(facts)
+            where Member is null || cluster.Members.Any(member => member.Name == status.Member?.Name)
+            select status with { HostName = status.Member is { } member ? cluster.Hosts.NameOf(member) : null });
     }
 }

@@ -6,7 +6,7 @@ using static EtcdHa.EtcdMemberState;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
-/// <summary>What the list says and what the host says, together: each state has a cmdlet that mends it.</summary>
+/// <summary>The state of a member, from etcd's member list and the member's host.</summary>
 public sealed class MemberStatusesTests
 {
     private const ulong Cluster = 0xC;
@@ -20,38 +20,36 @@ public sealed class MemberStatusesTests
 
     private static readonly EtcdEndpointHealth Follows = new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
 
-    private static readonly (EtcdMemberState State, string Remedy, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
+    private static readonly (EtcdMemberState State, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
     [
-        (Healthy, "", Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
-        (EtcdMemberState.Down, "Test-EtcdHost", Down, Host(2), "no space left on device"),
-        (EtcdMemberState.Down, "Install-EtcdCluster", Down, Host(2) with { Manifest = null }, ""),
-        (EtcdMemberState.Down, "systemctl start kubelet", Down, Host(2) with { IsKubeletRunning = false }, ""),
-        (Stopped, "Start-EtcdMember", Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
-        (DataLost, "Repair-EtcdMember", Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
-        (Unknown, "Get-EtcdRecoveryOption", Down with { ServingState = EtcdServingState.Unknown }, null, ""),
+        (Healthy, Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
+        (EtcdMemberState.Down, Down, Host(2), "no space left on device"),
+        (EtcdMemberState.Down, Down, Host(2) with { Manifest = null }, ""),
+        (EtcdMemberState.Down, Down, Host(2) with { IsKubeletRunning = false }, ""),
+        (Stopped, Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
+        (DataLost, Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
+        (Unknown, Down with { ServingState = EtcdServingState.Unknown }, null, ""),
 
         // Half-done joins.
-        (CatchingUp, "Repair-EtcdMember", Down with { IsLearner = true, Health = Follows }, Host(2), ""),
-        (NotStarted, "Remove-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
-        (JoinFailed, "Repair-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
+        (CatchingUp, Down with { IsLearner = true, Health = Follows }, Host(2), ""),
+        (NotStarted, Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
+        (JoinFailed, Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
 
         // Data that no start mends.
-        (DataLost, "Repair-EtcdMember", Down, Host(null), ""),
-        (DataLost, "Repair-EtcdMember", Down, Host(1), ""),
+        (DataLost, Down, Host(null), ""),
+        (DataLost, Down, Host(1), ""),
 
         // One side has it only.
-        (NotAdded, "Repair-EtcdMember", null, Host(null) with { Manifest = null }, ""),
-        (NotAdded, "Repair-EtcdMember", null, Host(2) with { DataIds = new(2, 0xD) }, ""),
+        (NotAdded, null, Host(null) with { Manifest = null }, ""),
+        (NotAdded, null, Host(2) with { DataIds = new(2, 0xD) }, ""),
     ];
 
     [Fact]
-    public void Each_member_has_the_cmdlet_that_mends_it() => Assert.All(Cases, one =>
+    public void The_state_follows_from_the_member_list_and_the_host() => Assert.All(Cases, one =>
     {
         EtcdMemberStatus found = MemberStatuses.Of(View(one.Entry, one.Host), Member, one.Entry, one.Log);
 
         Assert.Equal((one.State, "infra2"), (found.State, found.Name));
-        Assert.Equal(one.Remedy.Length == 0, found.Remedy.Length == 0);
-        Assert.Contains(one.Remedy, found.Remedy, StringComparison.Ordinal);
         Assert.Contains(one.Log, found.Reason, StringComparison.Ordinal);
     });
 
@@ -67,7 +65,6 @@ public sealed class MemberStatusesTests
 
         Assert.Equal(JoinFailed, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
-        Wording.Approve(found.Remedy);
     }
 
     [Fact]
@@ -76,7 +73,6 @@ public sealed class MemberStatusesTests
         EtcdMemberStatus found = MemberStatuses.Of(View(null, Host(2)), Member, null, "");
 
         Assert.Equal((Removed, EtcdContainerState.Starting), (found.State, found.Container));
-        Assert.Contains("Uninstall-EtcdMember", found.Remedy, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -88,7 +84,6 @@ public sealed class MemberStatusesTests
 
         Assert.Equal(DataLost, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
-        Wording.Approve(found.Remedy);
     }
 
     [Fact]
@@ -99,7 +94,6 @@ public sealed class MemberStatusesTests
         EtcdMemberStatus found = MemberStatuses.Of(View(entry, null), null, entry, "");
 
         Assert.Equal((NotInTopology, "web", "5a", null), (found.State, found.Name, found.MemberId, found.Member));
-        Assert.Contains("Remove-EtcdMember -MemberId 5a ", found.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]

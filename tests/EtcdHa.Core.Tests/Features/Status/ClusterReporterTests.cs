@@ -1,6 +1,7 @@
 using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Features.Install;
 using EtcdHa.Core.Tests.Host;
@@ -75,7 +76,6 @@ public sealed class ClusterReporterTests
         Assert.False(Row(report, MemberSteps.KubeletUnit).Valid);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
-        Wording.Approve(report.Summary.Findings.Where(f => f.Member == "infra0" && f.Text.Contains("(failed)", StringComparison.Ordinal)).Select(f => f.Text));
         Wording.Approve(report.Summary.Findings.Select(f => f.Text).Where(text => text.Contains("registry.example/etcd:1", StringComparison.Ordinal)));
     }
 
@@ -121,6 +121,6 @@ public sealed class ClusterReporterTests
 
     private static void InstallCrictl(TestHost host) => host.Install("crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
 
-    private static Task<ClusterReport> ReportAsync(TestCluster cluster) => new ClusterReporter(cluster.Context()).MakeAsync(
+    private static Task<ClusterReport> ReportAsync(TestCluster cluster) => new ClusterReporter(cluster.Context(), ModelFacts.Of(new([ModelHost.Healthy]))).MakeAsync(
         cluster.Request(), null, null, "not asked here", new ReportOrigin(default, "ada", "ws1", "1.2.3"), TestContext.Current.CancellationToken);
 }

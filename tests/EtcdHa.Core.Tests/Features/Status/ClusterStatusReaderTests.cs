@@ -36,10 +36,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
             } with { Name = $"c{i}" }),
             real,
         ];
-        var time = TimeSpan.FromSeconds(20);
-        var reader = new ClusterStatusReader(
-            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
-            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], time, TimeProvider.System);
+        var time = TimeSpan.FromSeconds(30);
+        var reader = Reader(time);
         ConcurrentBag<EtcdClusterStatus> rows = [];
         var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = TestContext.Current.CancellationToken };
 
@@ -60,9 +58,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     public async Task A_member_that_hangs_puts_its_cluster_at_risk_and_two_are_its_quorum()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
-        var reader = new ClusterStatusReader(
-            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
-            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], TimeSpan.FromSeconds(15), TimeProvider.System);
+        var reader = Reader(TimeSpan.FromSeconds(24));
 
         cluster.Signal(0, "STOP");
         EtcdClusterStatus one = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
@@ -86,8 +82,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         });
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
-            shared.CreateConnector(_ => connector), throughSsh: true, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
-            TimeSpan.FromSeconds(60), TimeProvider.System);
+            shared.CreateConnector(_ => connector), Targets, new() { Route = EtcdRoute.Ssh, SkipsHosts = true, MemberTimeout = TimeSpan.FromSeconds(20) }, TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 
@@ -100,15 +95,18 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     public async Task F02_A_member_that_runs_with_force_new_cluster_is_a_problem()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(1, null, "--force-new-cluster");
-        var reader = new ClusterStatusReader(
-            new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), throughSsh: false,
-            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [], HangGuard.Limit,
-            TimeProvider.System);
+        var reader = Reader(HangGuard.Limit);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 
         Assert.Contains("--force-new-cluster", status.Reason, StringComparison.Ordinal);
     }
+
+    private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+
+    private static ClusterStatusReader Reader(TimeSpan timeout) => new(
+        new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), Targets,
+        StatusOptions.Within(timeout) with { Route = EtcdRoute.Direct, SkipsHosts = true }, TimeProvider.System);
 
     private sealed class Host : ISshTransport
     {

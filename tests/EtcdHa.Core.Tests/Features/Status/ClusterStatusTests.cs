@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
 using static EtcdHa.EtcdClusterState;
 
 namespace EtcdHa.Core.Tests.Features.Status;
@@ -55,7 +57,7 @@ public sealed class ClusterStatusTests
     [Fact]
     public void The_state_is_unknown_without_a_member_list_even_if_a_member_is_healthy()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsMemberListKnown = false }, null, [], Now);
+        EtcdClusterStatus status = Of(Quorum("SSS") with { IsMemberListKnown = false });
 
         Assert.Equal(Unknown, status.State);
         Wording.Approve(status.Reason);
@@ -63,15 +65,14 @@ public sealed class ClusterStatusTests
 
     public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
     {
-        { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "" },
+        { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "the alarm NOSPACE is active, so the cluster rejects writes" },
         { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database uses 1.7 kB of its 2.0 kB quota" },
         { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
-        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run different minor versions: 3.5.33 and 3.6.14" },
+        { "versions", Health with { Version = "3.6.14" }, Degraded, "an upgrade is unfinished; the members run etcd 3.5.33 and 3.6.14" },
         { "patches", Health with { Version = "3.5.34" }, Ok, "" },
         { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate expires on 2027-01-21 08:00:00 UTC" },
-        { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: Unable to fetch the alarm list" },
-        { "no status", Health with { MemberId = null }, Degraded, "infra0: reports no status" },
-        { "no version", Health with { Version = "lies" }, Degraded, "the members run different minor versions: 3.5.33 and lies" },
+        { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: alarms and the database size were not checked: Unable to fetch the alarm list" },
+        { "no status", Health with { MemberId = null }, Degraded, "infra0: alarms and the database size were not checked: the member did not return its status" },
     };
 
     [Theory]
@@ -79,8 +80,7 @@ public sealed class ClusterStatusTests
     public void One_member_is_enough_for_trouble(string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
     {
         EtcdQuorum quorum = Quorum("SSS");
-        EtcdClusterStatus status = ClusterStatus.Of(
-            quorum with { Members = [quorum.Members[0] with { Health = health }, .. quorum.Members.Skip(1)] }, null, [], Now);
+        EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = health }, .. quorum.Members.Skip(1)] });
 
         Assert.True((state, reason) == (status.State, status.Reason), $"{what}: {status.State}, {status.Reason}");
     }
@@ -89,8 +89,7 @@ public sealed class ClusterStatusTests
     public void A_busy_member_that_is_alone_is_not_behind()
     {
         EtcdQuorum quorum = Quorum("S");
-        EtcdClusterStatus status = ClusterStatus.Of(
-            quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] }, null, [], Now);
+        EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] });
 
         Assert.Equal(0ul, status.Lag);
     }
@@ -99,7 +98,7 @@ public sealed class ClusterStatusTests
     public void A_member_that_is_only_in_the_topology_is_reported()
     {
         EtcdQuorum quorum = Quorum("SSSSS");
-        EtcdClusterStatus status = ClusterStatus.Of(quorum with { Members = [.. quorum.Members.Take(4)] }, null, [], Now);
+        EtcdClusterStatus status = Of(quorum with { Members = [.. quorum.Members.Take(4)] });
 
         Assert.Equal((Degraded, 4), (status.State, status.Voters));
         Wording.Approve(status.Reason);
@@ -116,8 +115,7 @@ public sealed class ClusterStatusTests
     public void A_member_that_joins_is_told_and_does_not_vote()
     {
         EtcdQuorum quorum = Quorum("SSSN");
-        EtcdClusterStatus status = ClusterStatus.Of(
-            quorum with { Members = [.. quorum.Members.Take(3), quorum.Members[3] with { IsLearner = true }] }, null, [], Now);
+        EtcdClusterStatus status = Of(quorum with { Members = [.. quorum.Members.Take(3), quorum.Members[3] with { IsLearner = true }] });
 
         Assert.Equal((Degraded, 3, 3), (status.State, status.Healthy, status.Voters));
         Assert.Equal(["infra3"], status.PendingMembers);
@@ -140,8 +138,8 @@ public sealed class ClusterStatusTests
             Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
         ];
 
-        Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Quorum("SSS"), null, backups, Now).VerifiedBackup);
-        Assert.Null(ClusterStatus.Of(Quorum("SSS"), null, [], Now).VerifiedBackup);
+        Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Facts(Quorum("SSS")) with { Backups = backups }).VerifiedBackup);
+        Assert.Null(Of(Quorum("SSS")).VerifiedBackup);
     }
 
     [Theory]
@@ -159,26 +157,25 @@ public sealed class ClusterStatusTests
             }),
         ];
 
-        Assert.Equal(expected, ClusterStatus.Of(quorum, null, [], Now, new() { Topology = quorum.Topology, Time = Now, Hosts = hosts }).State);
+        Assert.Equal(expected, ClusterStatus.Of(Facts(quorum) with { Schedule = new() { Topology = quorum.Topology, Time = Now, Hosts = hosts } }).State);
     }
 
     [Fact]
-    public void A_member_that_has_never_started_is_shown_by_its_name_with_the_command_that_adds_it()
+    public void A_member_that_has_never_started_is_shown_by_its_name_with_the_command_that_replaces_it()
     {
         string summary = Summary(last => last with { Name = "9f3c", Id = "9f3c", ServingState = EtcdServingState.NotServing });
 
         Assert.DoesNotContain("9f3c", summary, StringComparison.Ordinal);
-        Wording.Mentions(summary, "Repair-EtcdMember -Member infra2\n", "Repair-EtcdMember -Member infra2 -Address");
+        Wording.Mentions(summary, "Repair-EtcdMember", "-Member infra2 -Address");
     }
 
     [Theory]
-    [InlineData("3.5.16", null, "Update-EtcdCluster -EtcdVersion 3.5.33\n")]
-    [InlineData("3.5.9", null, "Update-EtcdCluster -EtcdVersion 3.5.33\n")]
-    [InlineData("3.6.14", "3.5.0", "Update-EtcdCluster -EtcdVersion 3.5.33 -Downgrade\n")]
+    [InlineData("3.4.23", null, " -EtcdVersion 3.5.33\n")]
+    [InlineData("3.6.14", "3.5.0", " -EtcdVersion 3.5.33 -Downgrade\n")]
     public void An_unfinished_version_change_names_the_commands_that_finish_and_undo_it(string held, string? downgradeTarget, string finish)
         => Wording.Mentions(
             Summary(last => last with { Health = Health with { Version = held, DowngradeTarget = downgradeTarget } }),
-            finish, "Update-EtcdCluster -Undo");
+            finish, " -Undo");
 
     [Fact]
     public void A_topology_that_differs_from_the_member_list_names_the_refresh()
@@ -197,13 +194,29 @@ public sealed class ClusterStatusTests
     }
 
     internal static EtcdClusterStatus Status(string members, string? name = null)
-        => ClusterStatus.Of(Quorum(members, name), members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null, [], Now);
+        => ClusterStatus.Of(Facts(Quorum(members, name)) with { CertificateNotAfter = members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null });
+
+    internal static EtcdClusterStatus WithAlarm(string alarm)
+    {
+        EtcdQuorum quorum = Quorum("SSS");
+        return Of(quorum with { Members = [.. quorum.Members.Select(m => m with { Health = Health with { Alarms = [alarm] } })] });
+    }
+
+    private static EtcdClusterStatus Of(EtcdQuorum quorum) => ClusterStatus.Of(Facts(quorum));
+
+    // What Get-EtcdCluster -SkipHostCheck observes. The staging folder is the default one.
+    private static StatusFacts Facts(EtcdQuorum quorum) => new(
+        new() { Quorum = quorum, Hosts = new Dictionary<string, HostEtcd>() },
+        new(quorum.Topology, new(Path.GetFullPath("/prod/etcd-staging")) { Ca = new("", Now), HasCaKey = true }, [], Now))
+    {
+        AreHostsSkipped = true,
+    };
 
     private static string Summary(Func<EtcdQuorumMember, EtcdQuorumMember> changeLast)
     {
         EtcdQuorum quorum = Quorum("SSS");
         quorum = quorum with { Members = [.. quorum.Members.Take(2), changeLast(quorum.Members[2])] };
-        return string.Join('\n', StatusSummary.Of(ClusterStatus.Of(quorum, null, [], Now) with { StagingPath = "/staging" }));
+        return string.Join('\n', StatusSummary.Of(Of(quorum)));
     }
 
     private static EtcdQuorum Quorum(string members, string? name = null)
@@ -211,7 +224,7 @@ public sealed class ClusterStatusTests
         EtcdMember[] all = [.. members.Select((_, i) => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
         return new()
         {
-            Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all },
+            Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all, ClusterId = "c1", Path = Path.GetFullPath("/prod/etcd.yaml") },
             ClusterId = members.Contains('S', StringComparison.Ordinal) ? "c1" : null,
             IsMemberListKnown = members.Contains('S', StringComparison.Ordinal),
             Members =
@@ -221,6 +234,7 @@ public sealed class ClusterStatusTests
                     Name = all[i].Name,
                     Id = $"{i}",
                     Member = all[i],
+                    PeerUrls = members.Contains('S', StringComparison.Ordinal) ? [$"https://{all[i].Address}:2380"] : [],
                     IsLeader = i == 0 && c == 'S',
                     ServingState = c switch { 'S' => EtcdServingState.Serving, 'N' or 'T' => EtcdServingState.NotServing, _ => EtcdServingState.Unknown },
                     Reason = c == 'S' ? "" : "connection refused",

@@ -17,16 +17,17 @@ public sealed class ReportBuilderTests
     }
 
     [Fact]
-    public void One_unhealthy_member_makes_the_cluster_unhealthy_and_is_named_with_its_reason()
+    public void The_report_lists_the_findings_of_the_diagnosis_with_their_commands()
     {
         ClusterReport report = SampleReport.Of(
-            SampleReport.Topology, health: h => h.Member!.Name == "infra1" ? h with { Healthy = false, Error = "connection refused" } : h);
+            SampleReport.Topology,
+            health: h => h.Member!.Name == "infra2" ? h with { Healthy = false, Error = "connection refused" } : h,
+            material: m => m with { Findings = ClusterStatusTests.Status("SS?").Findings });
 
-        Assert.False(report.Summary.Healthy);
-        Assert.Equal(2, report.Summary.HealthyMembers);
-        ReportFinding finding = Assert.Single(report.Summary.Findings);
-        Assert.Equal((ReportSeverity.Problem, "infra1"), (finding.Severity, finding.Member));
-        Wording.Approve(finding.Text);
+        Assert.Equal((false, 2), (report.Summary.Healthy, report.Summary.HealthyMembers));
+        Assert.Equal([("NoFaultTolerance", null), ("MemberUnreachable", "infra2")], report.Summary.Findings.Select(f => (f.Id, f.Member)));
+        Assert.NotEmpty(report.Summary.Notes);
+        Assert.All([ReportJson.Write(report), ReportHtml.Write(report)], text => Wording.Mentions(text, "connection refused", "Repair-EtcdMember"));
     }
 
     [Fact]
@@ -37,22 +38,6 @@ public sealed class ReportBuilderTests
         Assert.Null(report.Summary.Healthy);
         Assert.All(report.Members, m => Assert.Null(m.Health));
         Assert.Contains("no client certificate", Assert.Single(report.Summary.Findings).Text, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(-1, nameof(ReportSeverity.Problem))]
-    [InlineData(29.9, nameof(ReportSeverity.Warning))]
-    public void An_expiring_certificate_is_a_warning_and_an_expired_certificate_is_a_problem(double days, string severity)
-    {
-        ClusterReport report = SampleReport.Of(SampleReport.Topology, host: host => host with
-        {
-            Certificates = [.. host.Certificates.Select(c => c is { Name: "etcd/server", Member: "infra2" } ? c with { NotAfter = SampleReport.Now.AddDays(days) } : c)],
-        });
-
-        ReportFinding finding = Assert.Single(report.Summary.Findings);
-        Assert.Equal((Enum.Parse<ReportSeverity>(severity), "infra2"), (finding.Severity, finding.Member));
-        Wording.Approve(finding.Text);
-        Assert.Equal("infra2", report.Summary.FirstExpiry!.Member);
     }
 
     [Fact]

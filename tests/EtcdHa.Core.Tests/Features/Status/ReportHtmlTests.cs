@@ -119,7 +119,7 @@ public sealed partial class ReportHtmlTests
         ClusterReport report = SampleReport.WithProblems();
 
         Assert.Equal(["/backups/production-6.db", "/backups/production-30.db"], Section(report, "backups").Descendants("code").Select(c => c.Value));
-        Assert.Contains(report.Summary.Findings, finding => finding.Text.Contains("Stale", StringComparison.Ordinal));
+        Wording.Mentions(Section(report, "backups").Value, "Stale");
         string controlPlane = Spaces().Replace(Section(report, "control-plane").Value, " ").Trim();
         Assert.Matches("apiserver-etcd-client.crt.*2026-12-02.*Expiring.*10.0.0.11", controlPlane);
         Wording.Approve(controlPlane);

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Features.Status;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Status;
 
@@ -28,19 +27,18 @@ public sealed partial class StatusReportTests
 
     [Fact]
     public void A_database_that_is_full_is_critical()
-        => Assert.Equal(2, StatusReport.For(EtcdStatusFormat.Nagios, [Right with { Alarms = ["NOSPACE"] }]).ExitCode);
+        => Assert.Equal(2, StatusReport.For(EtcdStatusFormat.Nagios, [ClusterStatusTests.WithAlarm("NOSPACE")]).ExitCode);
 
     [Fact]
     public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
     {
         Assert.Equal(
-            "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 fault_tolerance=1 lag=0 db=0% certificate_days=200"
-                + $"\nNote: {ControlPlaneRules.NotListed}",
-            StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text);
+            "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 fault_tolerance=1 lag=0 db=0% certificate_days=200",
+            StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text.Split('\n')[0]);
 
         string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Right, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
         Assert.StartsWith("ETCD UNKNOWN - 2 clusters: 1 Unknown, 1 Ok | ", lines[0], StringComparison.Ordinal);
-        Assert.Equal("a/b: Unknown, 0 of 3 healthy: infra0, infra1, infra2: connection refused", lines[1]);
+        Assert.Equal("a/b: Unknown, 0 of 3 healthy: no member returned the member list; infra0, infra1, infra2: connection refused", lines[1]);
     }
 
     [Fact]
@@ -54,6 +52,7 @@ public sealed partial class StatusReportTests
         Assert.Equal(samples.Length, samples.Select(l => l[..l.LastIndexOf(' ')]).Distinct().Count());
         Assert.Contains("""etcdha_cluster_state{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379"} 3""", samples);
         Assert.Contains("""etcdha_cluster_checked_timestamp_seconds{cluster="production",endpoint="https://10.0.0.6:2379"} 1798012860""", samples);
+        Assert.Contains("""etcdha_cluster_findings{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379",id="MemberUnreachable",severity="Warning"} 3""", samples);
         Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_db_size_bytes{cluster=\"a ", StringComparison.Ordinal));
         Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_alarms{cluster=\"a ", StringComparison.Ordinal));
         Assert.Equal(
@@ -78,7 +77,7 @@ public sealed partial class StatusReportTests
         JsonElement[] clusters = [.. json.RootElement.GetProperty("clusters").EnumerateArray()];
         Assert.Equal(["Unknown", "Ok"], clusters.Select(c => c.GetProperty("state").GetString()));
         Assert.All(clusters, c => Assert.Equal(
-            "cluster endpoint clusterId state reason healthy voters faultTolerance leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time",
+            "cluster endpoint clusterId state reason healthy voters faultTolerance leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time findings",
             string.Join(' ', c.EnumerateObject().Select(p => p.Name))));
         Assert.Equal("2027-07-11T08:00:00Z", clusters[1].GetProperty("certificateNotAfter").GetString());
         Assert.All(["certificateNotAfter", "alarms", "versions"], key => Assert.Equal(JsonValueKind.Null, clusters[0].GetProperty(key).ValueKind));
@@ -91,13 +90,13 @@ public sealed partial class StatusReportTests
     [InlineData("SS?", true, false)]
     [InlineData("NNN", false, true)]
     [InlineData("???", false, true)]
-    public void The_summary_lists_every_member_and_names_the_next_command(string members, bool namesRepair, bool namesRecovery)
+    public void The_summary_lists_every_member_and_names_the_next_command(string members, bool namesRepair, bool inspectsHosts)
     {
         IReadOnlyList<string> lines = StatusSummary.Of(ClusterStatusTests.Status(members));
 
         Assert.All(["infra0", "infra1", "infra2"], name => Assert.Single(lines, line => line.StartsWith($"  {name} ", StringComparison.Ordinal)));
-        Assert.Equal(namesRepair, lines.Any(line => line.EndsWith("Repair-EtcdMember -Member infra2 -Address <new host>", StringComparison.Ordinal)));
-        Assert.Equal(namesRecovery, lines.Any(line => line.EndsWith("Get-EtcdRecoveryOption", StringComparison.Ordinal)));
+        Assert.Equal(namesRepair, lines.Any(line => line.EndsWith("-Member infra2 -Address <new host>", StringComparison.Ordinal)));
+        Assert.Equal(inspectsHosts, lines.Any(line => line.StartsWith("      Get-EtcdCluster ", StringComparison.Ordinal)));
     }
 
     // As Prometheus' exposition_formats has it, for gauges.

@@ -85,12 +85,12 @@ public sealed class RecordedSettingsTests : CommandTest
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()
     {
-        ScriptResult result = Run($"{Topology} | Get-EtcdCluster");
+        ScriptResult result = Run($"{Topology} | Get-EtcdCluster -SkipHostCheck");
 
         EtcdClusterStatus status = Assert.Single(result.As<EtcdClusterStatus>());
         Assert.False(status.IsControlPlaneChecked);
-        Assert.Single(status.Notes);
-        Assert.Contains("Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster | Out-String").Text(), StringComparison.Ordinal);
-        Assert.DoesNotContain(status.Notes[0], status.Problems);
+        string note = Assert.Single(status.Notes, note => note.Contains("Copy-EtcdClientFiles", StringComparison.Ordinal));
+        Assert.Contains("Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Out-String").Text(), StringComparison.Ordinal);
+        Assert.DoesNotContain(note, status.Problems);
     }
 }

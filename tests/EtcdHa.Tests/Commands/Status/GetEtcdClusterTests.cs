@@ -11,7 +11,7 @@ public sealed class GetEtcdClusterTests : CommandTest
         EtcdTopology topology = One<EtcdTopology>($"($topology = {Topology})");
         Session.Runspace.SessionStateProxy.SetVariable("broken", topology with { KubernetesVersion = "nonsense" });
 
-        ScriptResult result = Session.Invoke("'./missing.yaml', $broken, $topology | Get-EtcdCluster");
+        ScriptResult result = Session.Invoke("'./missing.yaml', $broken, $topology | Get-EtcdCluster -SkipHostCheck");
 
         Assert.Null(result.Terminating);
         Assert.Equal(2, result.Errors.Count);
@@ -23,7 +23,7 @@ public sealed class GetEtcdClusterTests : CommandTest
     [Fact]
     public void A_folder_that_is_not_there_is_an_error_and_the_clusters_are_asked()
     {
-        ScriptResult result = Session.Invoke($"{Topology} | Get-EtcdCluster -BackupPath ./none, ./none/*");
+        ScriptResult result = Session.Invoke($"{Topology} | Get-EtcdCluster -SkipHostCheck -BackupPath ./none, ./none/*");
 
         Assert.Null(result.Terminating);
         Assert.Equal(2, result.Errors.Count);
@@ -34,7 +34,7 @@ public sealed class GetEtcdClusterTests : CommandTest
     public void A_status_is_written_whole_and_in_the_place_of_the_last_one()
     {
         Folder.Write("etcd.prom", "old");
-        Run($"{Topology} | Get-EtcdCluster | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom");
+        Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom");
 
         string text = File.ReadAllText(Folder["etcd.prom"]);
         Assert.StartsWith("# HELP etcdha_cluster_state ", text, StringComparison.Ordinal);
@@ -45,7 +45,7 @@ public sealed class GetEtcdClusterTests : CommandTest
     [Fact]
     public void A_text_for_a_program_has_its_exit_code_and_keeps_its_lines()
     {
-        Assert.Equal("3 1", One<string>($"$status = {Topology} | Get-EtcdCluster | Export-EtcdStatus -Format Json; \"$($status.ExitCode) $(($status | ConvertFrom-Json).clusters.Count)\""));
+        Assert.Equal("3 1", One<string>($"$status = {Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Json; \"$($status.ExitCode) $(($status | ConvertFrom-Json).clusters.Count)\""));
         Run("$status | Out-Host");
         Assert.Contains(Session.Host.Lines, line => line.Length > 120);
     }

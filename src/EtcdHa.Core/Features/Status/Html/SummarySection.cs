@@ -99,6 +99,7 @@ internal static class SummarySection
     private static Markup Finding(ReportFinding finding)
     {
         Markup state = finding.Severity == ReportSeverity.Problem ? State(Tone.Bad, "problem") : State(Tone.Doubtful, "warning");
-        return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Text}</span></li>\n");
+        Markup steps = Join(finding.NextSteps.Select(step => Of($"<br/>{step}")));
+        return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Text}{steps}</span></li>\n");
     }
 }

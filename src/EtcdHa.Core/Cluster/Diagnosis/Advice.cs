@@ -1,0 +1,53 @@
+using EtcdHa.Core.Cluster.Safety;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Creates findings, and attaches only those proposals that would not be refused in the observed state.</summary>
+internal sealed class Advice(StatusFacts facts)
+{
+    public StatusFacts Facts => facts;
+
+    public Proposals Commands { get; } = new(facts);
+
+    /// <param name="member">The affected member or host; null for the whole cluster.</param>
+    /// <param name="proposals">The possible actions, with the one that loses the least data first.</param>
+    public EtcdFinding Finding(
+        EtcdFindingId id, EtcdFindingSeverity severity, string? member, string evidence, params IEnumerable<Proposal> proposals) => new()
+        {
+            Id = id,
+            Severity = severity,
+            Member = member,
+            Evidence = evidence.TrimEnd('.'),
+            Runbook = Runbooks.For(id),
+            Actions =
+            [
+                .. Allowed(proposals).DistinctBy(p => p.Description)
+                    .Select(p => p.ToAction(facts.Topology, facts.Cluster.Staged.Path)),
+            ],
+        };
+
+    public bool IsAllowed(Proposal proposal) => ReferenceEquals(Allowed(proposal), proposal);
+
+    /// <summary>Returns the first of several alternatives that would not be refused; empty if all would be refused.</summary>
+    public IEnumerable<Proposal> FirstAllowed(params IEnumerable<Proposal> alternatives) => Allowed(alternatives).Take(1);
+
+    /// <summary>Leaves out the proposals that would be refused.</summary>
+    public IEnumerable<Proposal> Allowed(IEnumerable<Proposal> proposals) => proposals.Select(Allowed).OfType<Proposal>();
+
+    // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
+    // returns the command that updates them. Otherwise, returns null.
+    private Proposal? Allowed(Proposal proposal)
+    {
+        if (!proposal.IsPossible || proposal.Request is not { } request)
+        {
+            return proposal.IsPossible ? proposal : null;
+        }
+
+        // A restore ignores a disagreement between the topology and the staging folder, because it generates a new token.
+        bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
+        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts.Cluster, request)?.Id;
+        return refusal is null ? proposal
+            : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange ? Allowed(Commands.Refresh())
+            : null;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses the scheduled backups on the hosts, or the backups on the workstation if there is no schedule.</summary>
+internal static class BackupFindings
+{
+    // Without a schedule, the interval is unknown. Assume daily backups, and allow twice the interval, as for scheduled backups.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromDays(2);
+
+    /// <summary>
+    /// Returns the cluster's newest verified backup on the workstation. A restore changes the cluster ID, so older backups no longer count.
+    /// </summary>
+    public static EtcdBackup? Newest(StatusFacts facts)
+    {
+        string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
+        return facts.Backups?.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == id).MaxBy(b => b.Time);
+    }
+
+    public static IEnumerable<EtcdFinding> Of(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (facts.Schedule is { } schedule)
+        {
+            return schedule.State == EtcdBackupScheduleState.Ok ? [] : [OfSchedule(advice, schedule)];
+        }
+
+        EtcdBackup? newest = Newest(facts);
+        if (facts.Backups is null || facts.Now - newest?.Time <= MaxAge)
+        {
+            return [];
+        }
+
+        return
+        [
+            advice.Finding(
+                BackupMissing, Warning, null,
+                newest is null ? "the backup folders have no verified backup of this cluster" : string.Create(
+                    CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC"),
+                new Proposal("Take a backup.", "Backup-EtcdCluster") { IsPossible = facts.HasQuorum && !facts.View.IsCorrupt }
+                    .With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder"))),
+        ];
+    }
+
+    private static EtcdFinding OfSchedule(Advice advice, EtcdBackupSchedule schedule)
+    {
+        string evidence = $"the state of the backup schedule is {schedule.State}: {schedule.Reason}";
+        Proposal register = advice.Commands.OnHealthyCluster(
+            "Install the backup timer on all hosts.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
+        return schedule.State switch
+        {
+            EtcdBackupScheduleState.Unknown => advice.Finding(CheckFailed, NotChecked, null, evidence),
+            EtcdBackupScheduleState.Missing => advice.Finding(BackupMissing, Warning, null, evidence, register),
+            _ => advice.Finding(
+                BackupMissing, Warning, null, evidence,
+                Proposals.Manual("Fix the cause, and then run 'systemctl start etcdha-backup' on the hosts to take a backup.")),
+        };
+    }
+}

@@ -1,0 +1,89 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses the certificates of the members and of the API servers.</summary>
+internal static class CertificateFindings
+{
+    private const string RenewCmdlet = "Update-EtcdCertificate";
+
+    /// <summary>Returns the earliest expiry time of all certificates that were checked; null if none was.</summary>
+    public static DateTimeOffset? FirstExpiry(StatusFacts facts) => OnHosts(facts).Select(c => (DateTimeOffset?)c.NotAfter)
+        .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
+
+    /// <param name="id">Selects the expired certificates or those that expire soon.</param>
+    public static IEnumerable<EtcdFinding> Of(Advice advice, EtcdFindingId id)
+    {
+        StatusFacts facts = advice.Facts;
+        EtcdFindingSeverity severity = id == CertificateExpired ? Critical : Warning;
+        Placed[] due = [.. OnHosts(facts).Where(c => IdOf(facts, c.NotAfter) == id)];
+        if (due.FirstOrDefault(c => c.Name == KubeadmCertificates.CaName) is { } ca)
+        {
+            Proposal rotate = advice.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
+            yield return advice.Finding(
+                id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}",
+                rotate with { IsPossible = rotate.IsPossible && (advice.Commands.IsComplete || id == CertificateExpired) });
+            yield break;
+        }
+
+        Proposal renew = advice.Commands.OnMembers(
+            "Renew the certificates.", RenewCmdlet, ClusterOperation.RenewCertificates, [.. due.Select(c => c.Member).Distinct()]);
+        foreach (IGrouping<EtcdMember, Placed> host in due.GroupBy(c => c.Member))
+        {
+            string what = $"the {(host.Count() == 1 ? "certificate" : "first of the certificates")} "
+                + string.Join(", ", host.Select(c => c.Name));
+            yield return advice.Finding(id, severity, host.Key.Name, $"{what} {Expiry(facts, host.Min(c => c.NotAfter))}", renew);
+        }
+
+        if (due.Length == 0 && OnPorts(facts) is { } end && IdOf(facts, end) == id)
+        {
+            yield return advice.Finding(
+                id, severity, null, $"a certificate {Expiry(facts, end)}",
+                new Proposal("List the certificates and their expiry dates.", "Get-EtcdCertificate"));
+        }
+    }
+
+    public static IEnumerable<EtcdFinding> OfControlPlane(Advice advice) =>
+        from host in advice.Facts.ControlPlane
+        from certificate in host.Certificates
+        from problem in certificate.Findings
+        let id = problem.State switch
+        {
+            EtcdCertificateState.Expiring => CertificateExpiring,
+            EtcdCertificateState.Expired => CertificateExpired,
+            _ => CertificateInvalid,
+        }
+        let renew = advice.Commands.OnCluster("Renew the API servers' client certificate.", RenewCmdlet, ClusterOperation.RenewCertificates)
+            .With("Name", KubeadmCertificates.ApiServerClientName)
+        let copy = new Proposal("Copy the CA and the client certificate to the control plane hosts.", "Copy-EtcdClientFiles")
+        select advice.Finding(
+            id, problem.State is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions ? Warning : Critical, host.Host,
+            $"the API server's {certificate.Path} is {problem.State}: {problem.Text}",
+            id == CertificateInvalid ? [copy] : certificate.Name == KubeadmCertificates.CaName ? [] : [renew]);
+
+    private static EtcdFindingId? IdOf(StatusFacts facts, DateTimeOffset notAfter)
+        => notAfter < facts.Now ? CertificateExpired
+            : notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
+
+    private static string Expiry(StatusFacts facts, DateTimeOffset notAfter) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{(notAfter < facts.Now ? "expired" : "expires")} on {notAfter.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+
+    // The certificates that the members presented on their ports. They are known even if the hosts were not inspected.
+    private static DateTimeOffset? OnPorts(StatusFacts facts)
+        => facts.Health.Select(h => h.CertificateNotAfter).Append(facts.CertificateNotAfter).Min();
+
+    // During a CA rotation, the CA file holds the old and the new CA. The one that expires last counts.
+    private static IEnumerable<Placed> OnHosts(StatusFacts facts) =>
+        from host in facts.Cluster.Members
+        from file in host.Certificates
+        let notAfter = file.Key == KubeadmCertificates.CaName ? file.Value.Documents.Max(d => d?.NotAfter) : file.Value.Document?.NotAfter
+        where notAfter is not null
+        select new Placed(host.Member, file.Key, notAfter.Value);
+
+    private sealed record Placed(EtcdMember Member, string Name, DateTimeOffset NotAfter);
+}

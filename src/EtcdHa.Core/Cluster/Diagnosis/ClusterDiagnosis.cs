@@ -1,0 +1,58 @@
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>
+/// Turns the observed facts about a cluster into findings. This is a pure function. The status, the reports, the recovery options and the
+/// recommendations in errors all come from it.
+/// </summary>
+internal static class ClusterDiagnosis
+{
+    /// <summary>Returns the findings in the order in which they should be resolved: causes come before their symptoms.</summary>
+    public static IReadOnlyList<EtcdFinding> Of(StatusFacts facts)
+    {
+        var advice = new Advice(facts);
+        if (facts.Failure is { } failure)
+        {
+            return [advice.Finding(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure)];
+        }
+
+        if (QuorumFindings.OfInstallation(advice) is { } notInstalled)
+        {
+            return [notInstalled, .. MemberFindings.Unreachable(advice), .. NotCheckedFindings.Of(advice)];
+        }
+
+        EtcdFinding[] unfinished = [.. UnfinishedFindings.OfRestore(advice), .. UnfinishedFindings.OfMemberChange(advice)];
+        return
+        [
+            .. QuorumFindings.OfFaultTolerance(advice),
+            .. HostFindings.OfDiskSpace(advice),
+
+            // An interrupted restore or membership change also makes the topology differ from the hosts. Finishing it updates the topology.
+            .. unfinished,
+            .. unfinished.Any(f => f.Actions.Count > 0) ? [] : LocalStateFindings.Of(advice),
+            .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpired),
+            .. DataFindings.OfConsistency(advice),
+            .. QuorumFindings.OfQuorumLoss(advice),
+            .. MemberFindings.Of(advice),
+            .. HostFindings.OfSettings(advice),
+            .. DataFindings.OfDatabase(advice),
+            .. UnfinishedFindings.OfUpgrade(advice),
+            .. UnfinishedFindings.OfCaRotation(advice),
+            .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpiring),
+            .. CertificateFindings.OfControlPlane(advice),
+            .. BackupFindings.Of(advice),
+            .. NotCheckedFindings.Of(advice),
+        ];
+    }
+
+    public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
+        => QuorumFindings.IsLost(facts.Quorum) && findings.All(f => f.Id != EtcdFindingId.NotInstalled) ? EtcdClusterState.NoQuorum
+            : !facts.HasQuorum ? EtcdClusterState.Unknown
+            : findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical })
+                ? EtcdClusterState.AtRisk
+            : findings.Any(f => f.IsProblem) ? EtcdClusterState.Degraded
+            : EtcdClusterState.Ok;
+
+    /// <summary>Returns the actions of the findings that are problems, in order and without duplicates.</summary>
+    public static IEnumerable<EtcdAction> NextSteps(IEnumerable<EtcdFinding> findings)
+        => findings.Where(f => f.IsProblem).SelectMany(f => f.Actions).DistinctBy(a => a.Command.Length > 0 ? a.Command : a.Description);
+}

@@ -1,0 +1,95 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses the members' databases: their consistency, alarms, size and replication lag.</summary>
+internal static class DataFindings
+{
+    // The number of Raft entries by which a member may lag behind the leader. etcd sends a full snapshot to a member that lags further
+    // (server/etcdserver: DefaultSnapshotCatchUpEntries).
+    private const ulong MaxLag = 5000;
+    private const double QuotaWarningRatio = 0.8;
+
+    /// <summary>Returns the database that is closest to its quota; null if no member reported a size.</summary>
+    public static (long Size, long Quota, long? InUse)? Fullest(StatusFacts facts) => facts.Health.Where(h => h.DbSize is not null)
+        .Select(h => ((long Size, long Quota, long?)?)(
+            h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(facts.Topology, h.Member ?? facts.Topology.Members[0]), h.DbSizeInUse))
+        .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
+
+    /// <summary>Returns the number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
+    public static ulong? Lag(StatusFacts facts)
+    {
+        // While clients write, the applied index can exceed the Raft index, because etcd reads the applied index a moment later.
+        (ulong? newest, ulong? last) = (facts.Health.Max(h => h.RaftIndex), facts.Health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
+        return last > newest ? 0 : newest - last;
+    }
+
+    public static IEnumerable<EtcdFinding> OfConsistency(Advice advice)
+    {
+        IReadOnlyList<EtcdDataComparison> rows = advice.Facts.Comparison;
+        foreach (EtcdDataComparison row in rows.Where(r => r.State == EtcdDataState.Inconsistent))
+        {
+            Proposal repair = advice.Commands.Repair(row.Member!);
+            yield return advice.Finding(
+                DataInconsistent, Critical, row.Name, row.Finding,
+                repair with { DataLoss = $"data that only {row.Name} has; its data directory is renamed, not deleted" });
+        }
+
+        // Without a majority, any member may hold the only good copy. Recommend nothing that discards data.
+        EtcdMember[] disputed = [.. rows.Where(r => r.State == EtcdDataState.NoMajority).Select(r => r.Member!)];
+        if (disputed.Length > 0)
+        {
+            yield return advice.Finding(
+                DataInconsistent, Critical, null,
+                $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
+                Proposals.Manual(
+                    "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the backup "
+                    + "with the correct data. Then run Uninstall-EtcdCluster, and restore that backup with Restore-EtcdCluster.", disputed));
+        }
+    }
+
+    public static IEnumerable<EtcdFinding> OfDatabase(Advice advice)
+    {
+        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
+        Proposal raiseQuota = Proposals.Manual(
+            $"Raise {EtcdQuota.Flag} in the topology and run Install-EtcdCluster, or delete unneeded keys.");
+        foreach (string alarm in alarms)
+        {
+            Proposal clear = commands.OnHealthyCluster(
+                "Clear the alarm, because all members have the same data.", "Clear-EtcdAlarm", ClusterOperation.Operate);
+            Proposal recover = clear.With("Recover", true) with
+            {
+                Description = "Compact and defragment the database, and clear the alarm.",
+                DataLoss = "old revisions of the keys; the current values are kept",
+            };
+            bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
+            yield return advice.Finding(
+                AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes",
+                alarm == "NOSPACE" ? [recover, raiseQuota.If(EtcdActionCondition.StartFailed, "If the database stays too large")]
+                : alarm == "CORRUPT" && isConsistent ? [clear]
+                : []);
+        }
+
+        if (Fullest(facts) is var (size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))
+        {
+            Proposal defragment = commands.OnHealthyCluster("Defragment the databases.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
+                .With("MinimumFreePercent", "0").With("MinimumFree", "0");
+            yield return advice.Finding(
+                DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
+                advice.FirstAllowed(
+                    defragment with { IsPossible = defragment.IsPossible && inUse < QuotaWarningRatio * quota }, raiseQuota));
+        }
+
+        if (facts.HasQuorum && Lag(facts) is { } lag and >= MaxLag)
+        {
+            yield return advice.Finding(
+                MemberLagging, Warning, null, $"a member is {lag} entries behind",
+                new Proposal("Check the disk and network latency.", "Measure-EtcdCluster"));
+        }
+    }
+}

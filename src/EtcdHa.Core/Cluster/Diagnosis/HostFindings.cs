@@ -1,0 +1,89 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses the members' hosts: free disk space, the kubelet and dangerous settings.</summary>
+internal static class HostFindings
+{
+    // etcd preallocates write-ahead log files of 64 MB, and keeps one spare file. With less free space, etcd exits at the next file.
+    private const long MinimumFreeBytes = 128L << 20;
+
+    // The flags that endanger a cluster, the value that does so, and the consequence (etcd's "Configuration options").
+    private static readonly (string Flag, bool Value, string Consequence)[] DangerousFlags =
+    [
+        ("unsafe-no-fsync", true, "acknowledged writes can be lost in a power failure"),
+        ("strict-reconfig-check", false, "a membership change can break the quorum"),
+        ("client-cert-auth", false, "clients may not need a certificate"),
+        ("peer-client-cert-auth", false, "peers may not need a certificate"),
+    ];
+
+    public static IEnumerable<EtcdFinding> OfDiskSpace(Advice advice) =>
+        from host in advice.Facts.OwnHosts
+        let details = advice.Facts.DetailsOf(host.Member)
+        let directory = advice.Facts.Topology.DataDirectory
+
+        // A defragmentation, and a snapshot from the leader, each need room for a second copy of the database.
+        let needed = MinimumFreeBytes + (details.DatabaseSize ?? 0)
+        where details.FreeBytes < needed
+        select advice.Finding(
+            DiskSpaceLow, details.FreeBytes < MinimumFreeBytes ? Critical : Warning, host.Member.Name,
+            $"the file system of {directory} has {EtcdHealthText.Size(details.FreeBytes!.Value)} free; "
+                + $"etcd needs {EtcdHealthText.Size(needed)}",
+            Proposals.Manual($"Free up disk space on the host of {host.Member}. Do not delete {directory}/member.", host.Member));
+
+    public static IEnumerable<EtcdFinding> OfSettings(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        return
+        [
+            .. facts.OwnHosts.SelectMany(host => OfHost(advice, host)),
+            .. facts.ForcingNewCluster.Where(m => facts.HostOf(m) is null).Select(m => advice.Finding(
+                DangerousSetting, Warning, m.Name, "etcd runs with --force-new-cluster and will remove all other members at its next start",
+                Proposals.Manual($"Remove --force-new-cluster from the manifest of {m}.", m))),
+        ];
+    }
+
+    private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)
+    {
+        (StatusFacts facts, EtcdMember member) = (advice.Facts, host.Member);
+        bool isHealthy = facts.View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
+        Proposal Reinstall() => advice.Commands.InstallManifest(member) with
+        {
+            Description = $"Install the manifest that the topology describes on {member}.",
+            IsPossible = isHealthy && host.Etcd.IsKubeletRunning && advice.Commands.InstallManifest(member).IsPossible,
+        };
+
+        // An unhealthy member whose data is unavailable already has its own finding.
+        if (NextStartRule.Refusal(host.HostName, facts.Topology, member, host.Etcd) is { } danger
+            && (isHealthy || NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is null))
+        {
+            Proposal manual = Proposals.Manual(danger.RecommendedAction, member);
+            yield return advice.Finding(
+                DangerousSetting, Warning, member.Name, danger.Message,
+                danger.Id == EtcdError.ForceNewClusterSet ? advice.FirstAllowed(Reinstall(), manual) : [manual]);
+        }
+
+        if (isHealthy && !host.Etcd.IsKubeletRunning)
+        {
+            yield return advice.Finding(
+                KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",
+                advice.FirstAllowed(
+                    advice.Commands.StartKubelet(member), Proposals.Manual($"Run 'systemctl start kubelet' on {member}.", member)));
+        }
+
+        EtcdCommandLine? settings = host.Etcd.Settings;
+        foreach ((string flag, bool value, string consequence) in DangerousFlags.Where(d => settings?.Switch(d.Flag) == d.Value))
+        {
+            Proposal edit = Proposals.Manual($"Remove {flag} from the topology, and then run Install-EtcdCluster.");
+            yield return advice.Finding(
+                DangerousSetting, Warning, member.Name, $"etcd runs with --{flag}={(value ? "true" : "false")}, so {consequence}",
+                member.ExtraValue(facts.Topology, flag) is null ? Reinstall() : edit);
+        }
+    }
+}

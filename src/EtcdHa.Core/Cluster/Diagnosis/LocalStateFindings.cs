@@ -1,0 +1,47 @@
+using EtcdHa.Core.Cluster.Safety;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Detects that the topology or the staging folder is older than the hosts.</summary>
+internal static class LocalStateFindings
+{
+    public static IEnumerable<EtcdFinding> Of(Advice advice)
+    {
+        (StatusFacts facts, ClusterFacts cluster) = (advice.Facts, advice.Facts.Cluster);
+        string? otherId = facts.IsOtherCluster ? cluster.RunningClusterId : null;
+        string[] identity =
+        [
+            .. facts.StagingError is { } error ? [error.Message.TrimEnd('.')] : Array.Empty<string>(),
+            .. FreshnessRule.IdentityDifferences(cluster).DefaultIfEmpty(
+                otherId is null ? null : $"the members have cluster ID {otherId}, which is not the topology's").OfType<string>(),
+        ];
+        if (identity.Length > 0)
+        {
+            yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), advice.Commands.Refresh());
+        }
+        else if (facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
+        {
+            // After both a restore and a CA rotation, only the member names are left. Another cluster could have the same names.
+            yield return advice.Finding(
+                LocalStateStale, Warning, null, "the hosts have the topology's member names, but another cluster ID and another CA",
+                (advice.Commands.Refresh() with { IsPossible = true })
+                    .If(EtcdActionCondition.ChangedElsewhere, "If the cluster was restored and got a new CA from another workstation"));
+        }
+        else if (cluster.Staged.Ca is null && cluster.Members.Any())
+        {
+            // A healthy cluster can be monitored without a staging folder, but the commands that repair a cluster need one.
+            yield return advice.Finding(
+                LocalStateStale, advice.Commands.IsComplete ? Info : Warning, null, $"the staging folder {cluster.Staged.Path} has no CA",
+                advice.Commands.Refresh());
+        }
+        else if (FreshnessRule.FileDifferences(cluster).ToArray() is { Length: > 0 } files)
+        {
+            yield return advice.Finding(LocalStateStale, Info, null, Evidence(files), advice.Commands.Refresh());
+        }
+    }
+
+    private static string Evidence(string[] differences)
+        => $"the topology or the staging folder is out of date: {string.Join("; ", differences)}";
+}

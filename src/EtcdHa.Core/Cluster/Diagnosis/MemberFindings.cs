@@ -1,0 +1,180 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using static EtcdHa.EtcdActionCondition;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses each member that is not a healthy voter.</summary>
+internal static class MemberFindings
+{
+    /// <summary>
+    /// Returns the findings. Members that only need to be started come first, because a repair needs all other voters to be healthy.
+    /// </summary>
+    public static IEnumerable<EtcdFinding> Of(Advice advice) =>
+    [
+        .. advice.Facts.Topology.Members.Select(member => OfMember(advice, member)).OfType<EtcdFinding>()
+            .Concat(NotInTopology(advice))
+            .OrderBy(f => f.Id switch { MemberStopped or MemberDown or MemberDataUnavailable => 0, MemberUnreachable => 1, _ => 2 }),
+    ];
+
+    /// <summary>Returns why the members of a cluster that may not be installed could not be queried.</summary>
+    public static IEnumerable<EtcdFinding> Unreachable(Advice advice) => advice.Facts.Topology.Members
+        .Where(m => advice.Facts.HostOf(m) is null)
+        .Select(m => advice.Finding(
+            MemberUnreachable, Warning, m.Name, advice.Facts.StatusOf(m).Reason,
+            advice.Facts.AreHostsSkipped ? [] : [Proposals.Reconnect(m)]));
+
+    private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
+    {
+        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        EtcdMemberStatus status = facts.StatusOf(member);
+        InspectedHost? host = facts.HostOf(member);
+        if (status.State == EtcdMemberState.Healthy)
+        {
+            return null;
+        }
+
+        if (host is not null && facts.IsForeign(member))
+        {
+            return Finding(
+                HostInOtherCluster, $"the host {host.HostName} belongs to another etcd cluster and runs {HostIdentityRule.Describe(host)}",
+                facts.View.Find(member) is null ? [commands.Refresh()] : Replace(advice, member, new Placeholder("new host")));
+        }
+
+        return status.State switch
+        {
+            EtcdMemberState.DataUnavailable => advice.Finding(
+                MemberDataUnavailable, Warning, member.Name, status.Reason,
+                Proposals.Manual(
+                    NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host!.Etcd)!.RecommendedAction, member)),
+            EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
+            EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
+            EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
+            EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
+            EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed => Finding(
+                MemberNotJoined, status.Reason,
+                [
+                    .. facts.CanChange(member) ? Replace(advice, member, null, $"Finish adding {member} to the cluster.")
+                        : OfUnreachable(advice, member),
+                    Unwanted(advice, member),
+                ]),
+            EtcdMemberState.DataLost when IsNewer(facts, host!) is { } revision => Finding(
+                MemberDataNewer, $"{status.Reason}; that data has revision {revision}, which is newer than the cluster's",
+                [
+                    Proposals.Manual(
+                        $"Find out which data is correct. To keep the data of {member}, run Uninstall-EtcdMember -AllowQuorumLoss for the "
+                        + $"other members, and then Restore-EtcdCluster -FromMember {member}.", member),
+                    .. Replace(advice, member, null).Select(p => p.If(DataIsUnwanted, $"If the data of {member} is not needed")
+                        with { DataLoss = $"the newer data of {member}, which is renamed and not deleted" }),
+                ]),
+            EtcdMemberState.DataLost => Finding(MemberDataLost, status.Reason, Replace(advice, member, null)),
+            _ => Finding(MemberNotInCluster, status.Reason, NotInCluster(advice, member, status.State)),
+        };
+
+        // Without a quorum, no member can be fixed alone. The finding about the quorum has the actions for all members together.
+        EtcdFinding Finding(EtcdFindingId id, string evidence, IEnumerable<Proposal> proposals)
+            => advice.Finding(id, Warning, member.Name, evidence, facts.HasQuorum ? proposals : []);
+    }
+
+    // Returns the revision of a host's data if the data has another cluster ID and is newer than the running cluster. A restore always
+    // raises the revision, so such data is not a leftover from before a restore, and may be the only good copy.
+    private static long? IsNewer(StatusFacts facts, InspectedHost host)
+        => facts.Cluster.RoleOf(host) == HostRole.Leftover && facts.DetailsOf(host.Member).Position?.Revision is { } revision
+            && revision > facts.Comparison.Max(row => row.Revision) ? revision : null;
+
+    private static IEnumerable<Proposal> OfUnreachable(Advice advice, EtcdMember member)
+    {
+        yield return advice.Facts.AreHostsSkipped
+            ? new($"Inspect the host of {member}, to find out why it does not respond.", "Get-EtcdMember") { Members = [member] }
+            : Proposals.Reconnect(member);
+        foreach (Proposal replace in Replace(advice, member, new Placeholder("new host")))
+        {
+            yield return replace.If(HostIsGone, $"If the host of {member} is gone permanently");
+        }
+    }
+
+    private static IEnumerable<Proposal> Start(Advice advice, InspectedHost host)
+    {
+        (Proposals commands, EtcdMember member) = (advice.Commands, host.Member);
+        Proposal start = host.Etcd.Own.Count > 0 ? Investigate(advice.Facts, member)
+            : !host.IsInstalled ? commands.InstallManifest(member)
+            : !host.Etcd.IsKubeletRunning ? commands.StartKubelet(member)
+            : commands.Start(member);
+        IEnumerable<Proposal> replace = Replace(advice, member, null);
+        return !advice.IsAllowed(start) ? advice.FirstAllowed([start, .. replace])
+            : host.Etcd.Stopped is not null ? [start]
+            : [start, .. replace.Select(p => p.If(StartFailed, $"If {member} stays unhealthy because its data is damaged"))];
+    }
+
+    private static Proposal Investigate(StatusFacts facts, EtcdMember member) => Proposals.Manual(
+        facts.View.Find(member)?.Health?.MemberId is null
+            ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
+            : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.",
+        member);
+
+    // Returns the commands that replace a member. etcd adds no member while another voter is down. So if several voters are lost, all
+    // except one must be removed first.
+    private static Proposal[] Replace(Advice advice, EtcdMember member, Placeholder? address, string? description = null)
+    {
+        Proposal repair = advice.Commands.Repair(member, address);
+        StatusFacts facts = advice.Facts;
+        if (!advice.Commands.CanLock)
+        {
+            return WithoutLock(facts, member);
+        }
+
+        if (repair.IsPossible || advice.Commands.AreOthersHealthy(member))
+        {
+            return [repair with { Description = description ?? repair.Description }];
+        }
+
+        bool isGone = facts.HostOf(member) is null;
+        bool mayOthersReturn = facts.Topology.Members.Where(m => m != member && !facts.IsForeign(m)).Any(m => facts.StatusOf(m).State
+            is EtcdMemberState.Stopped or EtcdMemberState.DataUnavailable || (!isGone && facts.HostOf(m) is null));
+        return mayOthersReturn ? [] :
+        [
+            advice.Commands.Remove(member) with
+            {
+                Description = $"Remove {member} from the cluster, because etcd cannot replace a member while another voter is down. "
+                    + "When the other members are healthy, add it again with Add-EtcdMember.",
+            },
+        ];
+    }
+
+    // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
+    private static Proposal[] WithoutLock(StatusFacts facts, EtcdMember member)
+        => facts.CanChange(member) || facts.View.Find(member)?.Id is not { } id
+            || facts.Unreachable.Any(m => facts.View.Find(m) is { } entry && ClusterView.IsHealthy(entry)) ? [] :
+        [
+            Proposals.Manual(
+                $"Run 'etcdctl member remove {id}' on a healthy member, and then run Get-EtcdCluster again. EtcdHa cannot remove "
+                + $"{member} itself, because it cannot lock a majority of the hosts.", member),
+        ];
+
+    private static Proposal Unwanted(Advice advice, EtcdMember member)
+        => advice.Commands.Remove(member).If(MemberIsUnwanted, "If the member is no longer needed");
+
+    // A member that was removed with Remove-EtcdMember has no data left, so the topology is probably out of date. A member that still has
+    // its data was removed with etcdctl, or by --force-new-cluster.
+    private static IEnumerable<Proposal> NotInCluster(Advice advice, EtcdMember member, EtcdMemberState state)
+    {
+        Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
+        return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, Unwanted(advice, member)]
+            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, "If the member was removed by mistake")];
+    }
+
+    private static IEnumerable<EtcdFinding> NotInTopology(Advice advice) =>
+        from entry in advice.Facts.Quorum.Members
+        where entry.Member is null || advice.Facts.View.Find(entry.Member) != entry
+        let remove = advice.Commands.Remove(entry)
+        let urls = string.Join(", ", entry.PeerUrls)
+        select entry.HasStarted
+            ? advice.Finding(
+                MemberNotInTopology, Warning, entry.Name, $"the cluster has this member at {urls}, but the topology does not",
+                advice.Commands.Refresh(), remove.If(MemberIsUnwanted, "If the member is not needed"))
+            : advice.Finding(
+                MemberNotInTopology, Warning, entry.Name, $"the member was added at {urls}, has never started, and is not in the topology",
+                remove);
+}

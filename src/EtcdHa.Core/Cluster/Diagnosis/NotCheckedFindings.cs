@@ -1,0 +1,87 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Lists what the diagnosis could not check, each with the reason.</summary>
+internal static class NotCheckedFindings
+{
+    private const string HostChecks = "disk space, certificate files, settings and unfinished operations were not checked";
+
+    public static IEnumerable<EtcdFinding> Of(Advice advice) => [.. Failed(advice), .. Skipped(advice.Facts).Select(
+        evidence => advice.Finding(CheckSkipped, NotChecked, null, evidence))];
+
+    private static IEnumerable<EtcdFinding> Failed(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        foreach (EtcdMember member in facts.Unreachable)
+        {
+            bool isHealthy = facts.View.Find(member) is { ServingState: EtcdServingState.Serving };
+            yield return advice.Finding(
+                CheckFailed, NotChecked, member.Name, $"{HostChecks}: {facts.HostErrors.GetValueOrDefault(member.Name, "no answer")}",
+                isHealthy ? [Proposals.Manual($"Fix the SSH login to {member}, or use -SkipHostCheck to check only etcd.", member)] : []);
+        }
+
+        foreach (EtcdMember member in facts.OwnHosts.Select(h => h.Member).Where(m => facts.DetailsOf(m).FreeBytes is null))
+        {
+            yield return advice.Finding(CheckFailed, NotChecked, member.Name, "the free disk space could not be measured");
+        }
+
+        // An empty list of alarms is reliable only from a healthy member. If the member's disk stalls, the list is empty even if alarms
+        // are active.
+        foreach (EtcdQuorumMember member in facts.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving
+            && m.Health is not ({ MemberId: not null, Healthy: true } or { Alarms.Count: > 0 })))
+        {
+            string reason = member.Health is { Error.Length: > 0 } failed ? failed.Error : "the member did not return its status";
+            yield return advice.Finding(CheckFailed, NotChecked, member.Name, $"alarms and the database size were not checked: {reason}");
+        }
+
+        foreach (EtcdDataComparison row in facts.Comparison.Where(r => r is { State: EtcdDataState.Unknown, Member: not null }
+            && facts.View.Find(r.Member) is { } entry && ClusterView.IsHealthy(entry)))
+        {
+            yield return advice.Finding(
+                CheckFailed, NotChecked, row.Name, $"the data was not compared with the other members: {row.Reason}",
+                new Proposal("Compare the members' data.", "Compare-EtcdData"));
+        }
+
+        foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.Failure is not null))
+        {
+            yield return advice.Finding(
+                CheckFailed, NotChecked, host.Host, $"the API server's client certificate was not checked: {host.Failure}");
+        }
+    }
+
+    private static IEnumerable<string> Skipped(StatusFacts facts)
+    {
+        if (facts.AreHostsSkipped)
+        {
+            yield return $"{HostChecks}, because -SkipHostCheck was specified";
+        }
+
+        if (facts.Comparison.Count == 0)
+        {
+            yield return "the members' data was not compared, because "
+                + (facts.HasQuorum ? "different etcd versions compute different hashes" : "no quorum was found");
+        }
+
+        if (facts.Topology.ControlPlaneHosts().Count == 0)
+        {
+            yield return "the API servers' client certificate was not checked, because the topology lists no control plane hosts. Add them "
+                + "with Copy-EtcdClientFiles";
+        }
+        else if (facts.ControlPlane.Count == 0)
+        {
+            yield return "the API servers' client certificate was not checked, because the control plane hosts were not inspected";
+        }
+
+        if (facts is { Schedule: null, Backups: null })
+        {
+            yield return facts.Topology.BackupSchedule is null
+                ? "the age of the newest backup was not checked, because there is no backup schedule. Run Register-EtcdBackupSchedule, "
+                    + "or specify -BackupPath"
+                : "the age of the newest backup was not checked, because the hosts were not inspected";
+        }
+    }
+}

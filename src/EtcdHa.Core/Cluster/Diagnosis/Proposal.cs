@@ -1,0 +1,73 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>A value in a command that the operator must supply, such as the address of a new host.</summary>
+internal sealed record Placeholder(string Name);
+
+/// <summary>A command or a manual task that may resolve a finding. <see cref="Advice"/> decides whether to recommend it.</summary>
+/// <param name="Cmdlet">The name of the cmdlet; empty for a manual task.</param>
+internal sealed record Proposal(string Description, string Cmdlet = "")
+{
+    public EtcdActionCondition Condition { get; init; }
+
+    public IReadOnlyList<EtcdMember> Members { get; init; } = [];
+
+    /// <summary>The arguments. A value is a string, a list of strings, a <see cref="Placeholder"/>, or true for a switch.</summary>
+    public IReadOnlyList<(string Name, object Value)> Arguments { get; init; } = [];
+
+    /// <summary>The change that the cmdlet submits to the <see cref="SafetyRules"/>; null if the cmdlet changes no host.</summary>
+    public ChangeRequest? Request { get; init; }
+
+    /// <summary>Whether the preconditions of the cmdlet's own procedure hold. The safety rules are checked separately.</summary>
+    public bool IsPossible { get; init; } = true;
+
+    public string DataLoss { get; init; } = "";
+
+    public Proposal With(string name, object value) => this with { Arguments = [.. Arguments, (name, value)] };
+
+    /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
+    /// <param name="clause">The condition in words, such as "If the host is gone permanently". It is put before the description.</param>
+    public Proposal If(EtcdActionCondition condition, string clause)
+        => this with { Condition = condition, Description = $"{clause}, {char.ToLowerInvariant(Description[0])}{Description[1..]}" };
+
+    public EtcdAction ToAction(EtcdTopology topology, string stagingPath)
+    {
+        EtcdAction action = new()
+        {
+            Condition = Condition,
+            Description = Description,
+            Members = [.. Members.Select(m => m.Name)],
+            DataLoss = DataLoss,
+        };
+        if (Cmdlet.Length == 0)
+        {
+            return action;
+        }
+
+        Dictionary<string, object?> parameters = new() { ["Topology"] = topology, ["StagingPath"] = stagingPath };
+        foreach ((string name, object value) in Arguments)
+        {
+            parameters[name] = value is Placeholder ? null : value;
+        }
+
+        return action with { Cmdlet = Cmdlet, Command = CommandLine(topology, stagingPath), Parameters = parameters };
+    }
+
+    private string CommandLine(EtcdTopology topology, string stagingPath)
+    {
+        string arguments = string.Join(' ', Arguments.Select(argument => argument.Value switch
+        {
+            true => $"-{argument.Name}",
+            Placeholder placeholder => $"-{argument.Name} <{placeholder.Name}>",
+            IEnumerable<string> list => $"-{argument.Name} {string.Join(", ", list.Select(CommandText.Argument))}",
+            _ => $"-{argument.Name} {CommandText.Argument((string)argument.Value)}",
+        }));
+        bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), CommandText.StagingName) == stagingPath;
+        return Cmdlet == Proposals.ImportCmdlet
+            ? $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}"
+            : CommandText.For(
+                topology, Cmdlet, isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim());
+    }
+}

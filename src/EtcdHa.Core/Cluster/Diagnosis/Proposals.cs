@@ -1,0 +1,190 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>
+/// The commands that the diagnosis can recommend. Each method evaluates the preconditions of the command's procedure in the observed
+/// state, using the same rules as the procedure.
+/// </summary>
+internal sealed class Proposals(StatusFacts facts)
+{
+    public const string ImportCmdlet = "Import-EtcdCluster";
+    public const string RepairCmdlet = "Repair-EtcdMember";
+    public const string RestoreCmdlet = "Restore-EtcdCluster";
+
+    /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
+    public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(facts.CanChange), Topology.Members.Count);
+
+    /// <summary>Whether all members are healthy voters whose hosts can be changed. Commands that restart every member need this.</summary>
+    public bool IsComplete => facts.HasQuorum && Topology.Members.All(facts.CanChange)
+        && facts.Quorum.Members.All(m => m is { ServingState: EtcdServingState.Serving, Member: not null });
+
+    private EtcdTopology Topology => facts.Topology;
+
+    private bool HasCa => facts.Cluster.Staged.Ca is not null;
+
+    public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
+
+    public static Proposal Manual(string description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
+
+    public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
+
+    public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
+        => new($"Start {HostsOf(members)}, or fix the network or the SSH login.")
+        {
+            Members = members,
+            Condition = EtcdActionCondition.HostCanReturn,
+        };
+
+    public Proposal Refresh()
+    {
+        Proposal refresh = new("Update the topology and the staging folder from the hosts.", ImportCmdlet)
+        {
+            Arguments = [("Refresh", true)],
+
+            // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
+            IsPossible = facts.AreHostsSkipped || facts.Cluster.Hosts.Any(h => facts.RespondingClusterId is { } id ? h.ClusterId == id
+                : facts.Cluster.TrustsStagedCa(h) == true || !HasCa || facts.Cluster.RoleOf(h) == HostRole.Member),
+        };
+        return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
+    }
+
+    /// <summary>Returns a command that works on all members.</summary>
+    public Proposal OnCluster(string description, string cmdlet, ClusterOperation operation)
+        => new(description, cmdlet) { Request = new(operation, Topology.Members), IsPossible = Topology.Members.All(facts.CanChange) };
+
+    /// <summary>Returns a command that works on all members and needs all of them to be healthy.</summary>
+    public Proposal OnHealthyCluster(string description, string cmdlet, ClusterOperation operation)
+        => Require(OnCluster(description, cmdlet, operation), IsComplete);
+
+    /// <summary>Returns a command that works on the members in its -Member parameter.</summary>
+    public Proposal OnMembers(string description, string cmdlet, ClusterOperation operation, params IReadOnlyList<EtcdMember> members)
+        => new(description, cmdlet)
+        {
+            Members = members,
+            Arguments = [("Member", members.Select(m => m.Name).ToArray())],
+            Request = new(operation, members),
+            IsPossible = members.Count > 0 && members.All(facts.CanChange),
+        };
+
+    public Proposal Start(params IReadOnlyList<EtcdMember> members) => Require(
+        OnMembers($"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", Operate, members),
+        CanLock && !NextStartRule.Refusals(facts.View, members, NextStartRule.Refusal).Any());
+
+    public Proposal StartKubelet(params IReadOnlyList<EtcdMember> members) => Require(
+        OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", ConfigureKubelet, members),
+        CanLock && members.All(CanRestart));
+
+    /// <summary>Returns the command that installs the manifests of members that have their data.</summary>
+    public Proposal InstallManifest(params IReadOnlyList<EtcdMember> members)
+    {
+        Proposal install = Require(
+            OnMembers($"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", Install, members),
+            HasCa && CanLock && members.All(m => CanRestart(m)
+                && facts.HostOf(m)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember }));
+        return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
+    }
+
+    public Proposal Uninstall(params IReadOnlyList<EtcdMember> members) => Require(
+        OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", "Uninstall-EtcdMember", Stop, members),
+        CanLock && facts.RespondingClusterId is null);
+
+    /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>
+    /// <param name="address">The member's new address or a <see cref="Placeholder"/>; null to keep the host.</param>
+    public Proposal Repair(EtcdMember member, object? address = null)
+    {
+        EtcdMember after = address is string known ? member with { Address = known } : member;
+        string description = address is null
+            ? $"Remove {member} from the cluster and add it again. It copies the data from the other members."
+            : $"Replace {member} with a new host.";
+        Proposal repair = ChangeMembers(OnMembers(description, RepairCmdlet, RepairMember, member), member, after, address is not null);
+        return Require(address is null ? repair : repair.With("Address", address), CanJoin(member, after));
+    }
+
+    public Proposal Remove(EtcdMember member) => Require(
+        ChangeMembers(OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", RemoveMember, member), member, member, true),
+        Topology.Members.Count > 1 && (!Topology.HoldsCaKey(member) || facts.Cluster.Staged.HasCaKey));
+
+    /// <summary>Returns the command that removes a member that is not in the topology.</summary>
+    public Proposal Remove(EtcdQuorumMember other) => new($"Remove {other.Name} from the cluster.", "Remove-EtcdMember")
+    {
+        Arguments = [("MemberId", other.Id!)],
+        Request = new(RemoveMember, Topology.Members),
+        IsPossible = facts.HasQuorum && CanLock && IsAllowed(new(EtcdQuorumStep.Remove, []) { OtherId = other.Id }),
+    };
+
+    public Proposal Add(EtcdMember member) => new($"Add {member} to the cluster.", "Add-EtcdMember")
+    {
+        Arguments = [("NewMember", $"{member.Name}={member.Address}")],
+        Request = new(AddMember, Topology.Members),
+        IsPossible = CanChangeMembers(member, member) && CanJoin(member, member),
+    };
+
+    /// <summary>Returns the command that changes a member's name or address.</summary>
+    public Proposal Change(EtcdMember before, EtcdMember after) => Require(
+        OnMembers($"Change {before}.", "Set-EtcdMember", ChangeMember, before)
+            .With(after.Name == before.Name ? "Address" : "NewName", after.Name == before.Name ? after.Address : after.Name),
+        CanChangeMembers(before, after) && CanRestart(before));
+
+    /// <summary>Returns the command that restores the cluster on all hosts that can be changed.</summary>
+    /// <param name="parameter">FromMember or SnapshotPath.</param>
+    public Proposal Restore(string description, string parameter, object source)
+    {
+        EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
+        Proposal restore = new(description, RestoreCmdlet)
+        {
+            Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
+            Request = new(ClusterOperation.Restore, [.. Topology.Members.Except(lost)]),
+            IsPossible = HasCa && CanLock && facts.RespondingClusterId is null && BlockingRestore().Length == 0
+                && !NextStartRule.Refusals(facts.View, Topology.Members.Except(lost), NextStartRule.WithNewManifest).Any(),
+        };
+        return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
+    }
+
+    /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
+    public InspectedHost[] BlockingRestore()
+        => RestoreRule.Recoverable(Topology, facts.OwnHosts, h => h.Stored);
+
+    /// <summary>
+    /// Checks whether all other voters are healthy. etcd adds a member only while every voter is connected (server/etcdserver:
+    /// mayAddMember).
+    /// </summary>
+    public bool AreOthersHealthy(EtcdMember member)
+        => facts.Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
+
+    private static Proposal Require(Proposal proposal, bool holds) => proposal with { IsPossible = proposal.IsPossible && holds };
+
+    private bool CanJoin(EtcdMember before, EtcdMember after)
+        => (AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true })
+            && !NextStartRule.Refusals(facts.View, Topology.Members, NextStartRule.ForceNewCluster).Any();
+
+    private bool CanChangeMembers(EtcdMember before, EtcdMember after)
+        => facts.HasQuorum && HasCa && CanLock && !MemberListRule.Differences(facts.Quorum, before, after).Any();
+
+    // Adds the preconditions of removing a member. If the member is the last one with the old version of an unfinished upgrade, the
+    // command needs -FinishUpgrade.
+    private Proposal ChangeMembers(Proposal proposal, EtcdMember before, EtcdMember after, bool leavesHost)
+    {
+        proposal = proposal with
+        {
+            IsPossible = (proposal.IsPossible || leavesHost) && CanChangeMembers(before, after)
+                && (MemberListRule.Find(facts.Quorum, before) is null || IsAllowed(new(EtcdQuorumStep.Remove, before))),
+        };
+        return !proposal.IsPossible || !UnfinishedRule.EndsRollback(facts.Cluster, proposal.Request!) ? proposal
+            : proposal.With("FinishUpgrade", true) with
+            {
+                Request = proposal.Request! with { MayFinishUpgrade = true },
+                DataLoss = "the option to roll back the unfinished upgrade",
+            };
+    }
+
+    private bool CanRestart(EtcdMember member) => facts.View.Find(member) is not { ServingState: EtcdServingState.Serving }
+        || IsAllowed(new(EtcdQuorumStep.Restart, member) { NeedsKubelet = false });
+
+    private bool IsAllowed(Disruption disruption) => QuorumRule.Decide(
+        disruption with { DivergentMembers = DataComparison.Divergent(facts.Comparison) }, facts.View, TimeSpan.Zero)
+        is { IsAllowed: true } or { Reason: EtcdQuorumReason.NoStableLeader };
+}

@@ -1,0 +1,136 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses the quorum, and finds the ways to regain it.</summary>
+internal static class QuorumFindings
+{
+    /// <summary>
+    /// Checks whether the cluster has lost its quorum. If any voter still reports a leader, the quorum does not count as lost, even if all
+    /// health checks timed out. Such timeouts only mean that the hosts or the workstation are slow.
+    /// </summary>
+    public static bool IsLost(EtcdQuorum quorum)
+    {
+        EtcdQuorumMember[] reached = Reached(quorum);
+        return quorum.Serving == 0 && reached.All(m => m.Health!.LeaderId is null) && (reached.Length > 0 || quorum.HasQuorum == false);
+    }
+
+    public static EtcdFinding? OfInstallation(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (facts.Cluster.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null
+            || facts.Cluster.Hosts.Any(h => facts.Cluster.RoleOf(h) is HostRole.Leftover or HostRole.Foreign)
+            || facts.Health.Any(h => h.ClusterId is not null && facts.Cluster.ClusterId is null))
+        {
+            return null;
+        }
+
+        Proposal install = advice.Commands.OnCluster("Install the cluster.", "Install-EtcdCluster", ClusterOperation.Install);
+        return facts.Cluster.Hosts.Count == facts.Topology.Members.Count
+            ? advice.Finding(NotInstalled, Critical, null, "the cluster is not installed", install)
+            : advice.Finding(
+                NotInstalled, Critical, null, "no member responds, and the topology has no cluster ID",
+                install.If(EtcdActionCondition.NotInstalled, "If the cluster has never been installed"));
+    }
+
+    public static IEnumerable<EtcdFinding> OfFaultTolerance(Advice advice)
+    {
+        EtcdQuorum quorum = advice.Facts.Quorum;
+        if (advice.Facts.HasQuorum && quorum.FaultTolerance == 0)
+        {
+            yield return advice.Finding(NoFaultTolerance, Warning, null, "one more failure stops the cluster");
+        }
+
+        if (quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Health.MemberId: not null })
+            .DistinctBy(m => (m.Health!.LeaderId, m.Health.RaftTerm)).Count() > 1)
+        {
+            yield return advice.Finding(
+                LeaderUnstable, Warning, null, "the members do not agree on the leader and the Raft term",
+                new Proposal("If this is not a single election, check the disk and network latency.", "Measure-EtcdCluster")
+                {
+                    Condition = EtcdActionCondition.StartFailed,
+                });
+        }
+    }
+
+    public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (facts.HasQuorum)
+        {
+            yield break;
+        }
+
+        IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts.Cluster) ? [] : Recovery(advice);
+        string reached = string.Join(", ", Reached(facts.Quorum).Select(m => m.Name));
+        yield return !IsLost(facts.Quorum) ? advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery)
+            : advice.Finding(
+                QuorumLost, Critical, null,
+                facts.Quorum.HasQuorum == false ? "quorum is lost" : $"{reached}: no leader, and no other member is reachable", recovery);
+    }
+
+    private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
+        => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
+
+    private static IEnumerable<Proposal> Recovery(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (facts.AreHostsSkipped)
+        {
+            return [new("Inspect the hosts, to find out whether the members can be started or must be restored.", "Get-EtcdCluster")];
+        }
+
+        // A voter can help to regain the quorum if it has usable data. A learner does not count toward the quorum.
+        EtcdMember[] voters = [.. facts.Topology.Members.Where(m => facts.View.Find(m) is not { IsLearner: true })];
+        InspectedHost[] intact =
+        [
+            .. facts.Cluster.Members.Where(h => voters.Contains(h.Member)
+                && facts.StatusOf(h.Member).State is not (EtcdMemberState.DataLost or EtcdMemberState.DataUnavailable)),
+        ];
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+        Proposal[] reconnect = unreachable.Length > 0 ? [Proposals.Reconnect(unreachable)] : [];
+        if (!QuorumRule.IsMajority(intact.Length, voters.Length))
+        {
+            return [.. reconnect, .. RestoreAdvice.Of(advice)];
+        }
+
+        Proposal[] start = [.. advice.Allowed(Start(advice, intact))];
+        return
+        [
+            .. start,
+            .. start.Length == 0 ? [Investigate(facts, intact)] : Array.Empty<Proposal>(),
+            .. reconnect,
+            .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
+                p => p.If(EtcdActionCondition.StartFailed, "If the members cannot regain the quorum")),
+        ];
+    }
+
+    // Returns the commands that start the members, in the order in which they must run. Install-EtcdCluster comes last, because it waits
+    // for the quorum.
+    private static IEnumerable<Proposal> Start(Advice advice, InspectedHost[] intact)
+    {
+        EtcdMember[] Down(Func<InspectedHost, bool> filter)
+            => [.. intact.Where(h => h.Etcd.Own.Count == 0 && filter(h)).Select(h => h.Member)];
+
+        EtcdMember[] withoutKubelet = Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false });
+        yield return advice.Commands.StartKubelet(withoutKubelet);
+        yield return advice.Commands.Start(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: true }));
+        yield return advice.Commands.InstallManifest(Down(h => !h.IsInstalled));
+    }
+
+    // Returns what to check if enough members have their data, but no command can start any more of them.
+    private static Proposal Investigate(StatusFacts facts, InspectedHost[] intact)
+    {
+        EtcdMember[] members = [.. intact.Select(h => h.Member)];
+        bool isSilent = intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null);
+        return isSilent && !facts.IsThroughSsh
+            ? new Proposal("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster")
+                .With("ThroughSsh", true)
+            : Proposals.Manual(
+                $"The data of {Proposals.Names(members)} is enough for a quorum. Fix the problems that are listed for these members, "
+                + "and check that their hosts can reach each other on the peer port.", members);
+    }
+}

@@ -1,0 +1,100 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Finds the ways to restore a cluster, with the newest data first.</summary>
+internal static class RestoreAdvice
+{
+    public const string FromMember = "FromMember";
+    public const string SnapshotPath = "SnapshotPath";
+
+    /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
+    public static IEnumerable<Proposal> Of(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+        IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first] : Restores(advice);
+        return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
+            EtcdActionCondition.HostIsGone,
+            $"If {Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
+    }
+
+    /// <summary>Returns the hosts whose data can be the source of a restore. Data of an unrelated cluster is left out.</summary>
+    public static IEnumerable<InspectedHost> Survivors(StatusFacts facts) => facts.OwnHosts.Where(
+        h => facts.Cluster.RoleOf(h) == HostRole.Member || (h.ClusterId is not null && facts.Cluster.TrustsStagedCa(h) == true));
+
+    private static Proposal? Prerequisite(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
+        int all = facts.Topology.Members.Count;
+        if (!QuorumRule.IsMajority(all - lost.Length, all))
+        {
+            return Proposals.Manual(
+                $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
+                + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
+        }
+
+        if (facts.Cluster.Staged.Ca is null)
+        {
+            return advice.Commands.Refresh();
+        }
+
+        // A restore is refused while a majority of the hosts have data of the same cluster. If that data has a different cluster ID than
+        // the topology and is the newest data, the cluster was restored from another workstation.
+        InspectedHost[] blocking = [.. advice.Commands.BlockingRestore().OrderBy(h => Position(facts, h))];
+        return blocking.Length == 0 ? null
+            : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.TrustsStagedCa(blocking[^1]) == true
+                && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
+            : advice.Commands.Uninstall([.. blocking.SkipLast(all / 2).Select(h => h.Member)]);
+    }
+
+    // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
+    private static (long?, ulong?) Position(StatusFacts facts, InspectedHost host)
+        => (facts.DetailsOf(host.Member).Position?.Revision, facts.DetailsOf(host.Member).Position?.Index);
+
+    private static IEnumerable<Proposal> Restores(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        (Proposal Restore, DataPosition? Position)[] sources =
+        [
+            .. Survivors(facts).Select(h => (OfMember(advice, h.Member), facts.DetailsOf(h.Member).Position)),
+            .. facts.Snapshots.Where(s => RestoreRule.WhyForeign(s, facts.Topology) is null)
+                .Select(s => (OfSnapshot(advice, s), (DataPosition?)DataPosition.Of(s))),
+        ];
+        long? newest = sources.Max(s => s.Position?.Revision);
+        return sources.Length == 0 ? [OfUnknownSnapshot(advice)]
+            : sources.OrderByDescending(s => (s.Position?.Revision, s.Position?.Index))
+                .Select(s => s.Restore with { DataLoss = s.Restore.DataLoss + RevisionRange(s.Position?.Revision, newest) });
+    }
+
+    private static Proposal OfMember(Advice advice, EtcdMember survivor)
+        => advice.Commands.Restore($"Restore the cluster from the data of {survivor}.", FromMember, survivor.Name) with
+        {
+            Members = [survivor],
+            DataLoss = advice.Facts.DetailsOf(survivor).Position is null
+                ? "possibly all data, because the member's database cannot be read"
+                : "writes that had not reached this member",
+        };
+
+    private static Proposal OfSnapshot(Advice advice, EtcdSnapshot snapshot)
+    {
+        Proposal restore = OfFile(advice, $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}.", snapshot.Path);
+        return snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
+    }
+
+    private static Proposal OfUnknownSnapshot(Advice advice) => OfFile(
+        advice,
+        "Restore the cluster from a backup, because no reachable member has data. To compare your backups, run Get-EtcdRecoveryOption "
+            + "with -BackupPath." + (advice.Facts.Topology.BackupSchedule is null ? "" : " Copy-EtcdBackup downloads scheduled backups."),
+        new Placeholder("snapshot"));
+
+    private static Proposal OfFile(Advice advice, string description, object path)
+        => advice.Commands.Restore(description, SnapshotPath, path) with { DataLoss = "writes made since the snapshot" };
+
+    private static string RevisionRange(long? revision, long? newest) => revision is null ? "" : string.Create(
+        CultureInfo.InvariantCulture, $" (after revision {revision}{(newest > revision ? $", up to at least {newest}" : "")})");
+}

@@ -1,0 +1,23 @@
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Maps findings to the help topics that contain their runbooks (docs/runbooks).</summary>
+internal static class Runbooks
+{
+    public static string For(EtcdFindingId id) => "about_EtcdHa_" + id switch
+    {
+        NotInstalled => "Install",
+        LocalStateStale => "TakeOverCluster",
+        QuorumLost or QuorumUnknown or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
+        UpgradeUnfinished => "UpgradeRollback",
+        CaRotationUnfinished => "RotateCa",
+        MemberChangeUnfinished or MemberNotJoined or MemberNotInCluster or MemberNotInTopology => "AddRemoveMember",
+        MemberUnreachable or MemberDataLost or HostInOtherCluster or DataInconsistent => "ReplaceHost",
+        MemberStopped or MemberDataUnavailable => "HostMaintenance",
+        AlarmActive or DatabaseNearQuota or DiskSpaceLow => "DatabaseFullDefrag",
+        CertificateExpiring or CertificateExpired or CertificateInvalid => "RenewExpiredCertificates",
+        BackupMissing => "Backup",
+        _ => "CheckHealth",
+    };
+}

@@ -1,0 +1,153 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>The facts about a host that the diagnosis needs in addition to <see cref="InspectedHost"/>.</summary>
+internal sealed record HostDetails
+{
+    /// <summary>The free space on the file system of the data directory, in bytes; null if it could not be measured.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>The size of etcd's database file, in bytes; null if the file does not exist.</summary>
+    public long? DatabaseSize { get; init; }
+
+    /// <summary>The last write time of the write-ahead log, by the host's clock.</summary>
+    public DateTimeOffset? WrittenAt { get; init; }
+
+    /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
+    public string Log { get; init; } = "";
+
+    /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
+    public DataPosition? Position { get; init; }
+}
+
+/// <summary>The certificates that the API server on one control plane host uses for etcd.</summary>
+/// <param name="Host">The host, as the topology lists it.</param>
+/// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
+internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null);
+
+/// <summary>Everything that was observed about a cluster. This is the only input of <see cref="ClusterDiagnosis"/>.</summary>
+internal sealed record StatusFacts
+{
+    /// <param name="view">What etcd reported.</param>
+    /// <param name="inspected">What was found in the staging folder and on the hosts.</param>
+    public StatusFacts(ClusterView view, ClusterFacts inspected)
+    {
+        EtcdQuorum quorum = view.Quorum;
+        EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
+        IsOtherCluster = serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0);
+        RespondingClusterId = serving.Length > 0 ? quorum.ClusterId : null;
+        bool isForeign = serving.All(m => inspected.Hosts.Any(h => h.Member == m.Member && inspected.RoleOf(h) == HostRole.Foreign));
+        Cluster = inspected with
+        {
+            RunningClusterId = isForeign ? null : RespondingClusterId,
+            MemberList = quorum.IsMemberListKnown && !IsOtherCluster ? [.. quorum.Members.Select(EntryOf)] : null,
+        };
+        View = view with
+        {
+            Hosts = inspected.Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd),
+            Quorum = IsOtherCluster ? NotQueried(quorum.Topology, $"another cluster responds (cluster ID {quorum.ClusterId})") : quorum,
+        };
+    }
+
+    public ClusterView View { get; }
+
+    /// <summary>The facts in the form in which the <see cref="SafetyRules"/> evaluate them.</summary>
+    public ClusterFacts Cluster { get; }
+
+    /// <summary>The ID of the cluster that has a quorum at the members' addresses; null if no cluster has.</summary>
+    public string? RespondingClusterId { get; }
+
+    /// <summary>Whether the cluster that responds at the members' addresses has a different ID than the topology.</summary>
+    public bool IsOtherCluster { get; }
+
+    /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Whether the operator asked not to log in to the hosts.</summary>
+    public bool AreHostsSkipped { get; init; }
+
+    /// <summary>Whether etcd was queried through SSH tunnels.</summary>
+    public bool IsThroughSsh { get; init; }
+
+    /// <summary>Why a host could not be inspected, by member name.</summary>
+    public IReadOnlyDictionary<string, string> HostErrors { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Further facts about each inspected host, by member name.</summary>
+    public IReadOnlyDictionary<string, HostDetails> Details { get; init; } = new Dictionary<string, HostDetails>();
+
+    /// <summary>The error that occurs because the topology and the staging folder disagree; null if they agree.</summary>
+    public EtcdHaException? StagingError { get; init; }
+
+    /// <summary>The comparison of the members' data hashes; empty if the data was not compared.</summary>
+    public IReadOnlyList<EtcdDataComparison> Comparison { get; init; } = [];
+
+    /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
+    public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];
+
+    /// <summary>The earliest expiry among the CA in the staging folder and the certificates on the peer ports; null if unknown.</summary>
+    public DateTimeOffset? CertificateNotAfter { get; init; }
+
+    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
+    /// <summary>The state of the scheduled backups; null if there is no schedule or the hosts were not queried.</summary>
+    public EtcdBackupSchedule? Schedule { get; init; }
+
+    /// <summary>The backups in the folders that the operator named, of any cluster; null if no folder was named.</summary>
+    public IReadOnlyList<EtcdBackup>? Backups { get; init; }
+
+    /// <summary>The first backup folder that the operator named.</summary>
+    public string? BackupFolder { get; init; }
+
+    /// <summary>The undamaged snapshots on the workstation, of any cluster.</summary>
+    public IReadOnlyList<EtcdSnapshot> Snapshots { get; init; } = [];
+
+    public EtcdQuorum Quorum => View.Quorum;
+
+    public EtcdTopology Topology => View.Quorum.Topology;
+
+    public DateTimeOffset Now => Cluster.Now;
+
+    /// <summary>Whether the topology's cluster has a quorum and has returned its member list.</summary>
+    public bool HasQuorum => Quorum is { Serving: > 0, IsMemberListKnown: true };
+
+    /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
+    public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
+        .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
+
+    /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
+    public IEnumerable<InspectedHost> OwnHosts => Cluster.Hosts.Where(h => Cluster.RoleOf(h) != HostRole.Foreign);
+
+    /// <summary>The members whose hosts could not be inspected.</summary>
+    public IEnumerable<EtcdMember> Unreachable => Topology.Members.Where(m => !AreHostsSkipped && HostOf(m) is null);
+
+    /// <summary>Returns the quorum status of a cluster that could not be queried.</summary>
+    public static EtcdQuorum NotQueried(EtcdTopology topology, string reason) => new()
+    {
+        Topology = topology,
+        IsMemberListKnown = false,
+        Members =
+        [
+            .. topology.Members.Select(
+                m => new EtcdQuorumMember { Name = m.Name, Member = m, ServingState = EtcdServingState.Unknown, Reason = reason }),
+        ],
+    };
+
+    public InspectedHost? HostOf(EtcdMember member) => Cluster.Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
+
+    public HostDetails DetailsOf(EtcdMember member) => Details.GetValueOrDefault(member.Name) ?? new();
+
+    public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && Cluster.RoleOf(host) == HostRole.Foreign;
+
+    /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>
+    public bool CanChange(EtcdMember member) => AreHostsSkipped || (HostOf(member) is not null && !IsForeign(member));
+
+    public EtcdMemberStatus StatusOf(EtcdMember member) => MemberStatuses.Of(View, member, View.Find(member), DetailsOf(member).Log);
+
+    private static EtcdClusterMember EntryOf(EtcdQuorumMember member) => member.HasStarted
+        ? new(member.Id ?? "", member.Name, member.PeerUrls, [member.Health?.Endpoint ?? ""], member.IsLearner)
+        : new(member.Id ?? "", "", member.PeerUrls, [], member.IsLearner);
+}

@@ -1,0 +1,134 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>
+/// Detects unfinished operations, and finds the commands that finish them. A command that is recorded on a host (see
+/// <see cref="OperationRecord"/>) is parsed and rebuilt, so that no text from a host is offered to the operator as code to run.
+/// </summary>
+internal static partial class UnfinishedFindings
+{
+    public static IEnumerable<EtcdFinding> OfRestore(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (!UnfinishedRule.IsRestoring(facts.Cluster))
+        {
+            yield break;
+        }
+
+        InspectedHost[] marked = [.. facts.OwnHosts.Where(h => h.Restore is not null)];
+        string source = marked[0].Restore!.Source.Split(' ')[0];
+        string? snapshot = facts.Snapshots.FirstOrDefault(s => s.Sha256 == source)?.Path;
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+
+        // Running the restore again with the same source resumes it. Any other source starts a new restore.
+        IEnumerable<Proposal> restores = RestoreAdvice.Of(advice)
+            .OrderByDescending(p => p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
+        yield return advice.Finding(
+            RestoreUnfinished, Critical, null, $"a restore is unfinished on {Proposals.Names(marked.Select(h => h.Member))}",
+            unreachable.Length > 0 ? restores.Prepend(Proposals.Reconnect(unreachable)) : restores);
+    }
+
+    public static IEnumerable<EtcdFinding> OfMemberChange(Advice advice)
+    {
+        ClusterFacts cluster = advice.Facts.Cluster;
+
+        // A record can be left over from a change that never began, or on a host that missed the end of the change. It counts only if the
+        // member list shows an unfinished change that the recorded command would finish.
+        bool isChanging = cluster.MemberList?.Any(entry => entry.IsLearner) == true || FreshnessRule.MemberDifferences(cluster).Any();
+        return from recorded in cluster.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.MemberChange)).Distinct()
+               where isChanging && recorded is not null
+               let finish = FinishMemberChange(advice, MemberChangeCommand().Match(recorded))
+               where finish is not null && advice.IsAllowed(finish)
+               select advice.Finding(
+                   MemberChangeUnfinished, Warning, null, $"a membership change is unfinished: {recorded}",
+                   finish with { Description = "Finish the membership change." });
+    }
+
+    public static IEnumerable<EtcdFinding> OfUpgrade(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        Version[] versions = [.. facts.Health.Select(h => EtcdImage.VersionOf(h.Version ?? "")).OfType<Version>().Distinct().Order()];
+        string?[] records = [.. facts.Cluster.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.Upgrade))];
+        bool isRecordedEverywhere = records.Length == facts.Topology.Members.Count && !records.Contains(null);
+        if (!UnfinishedRule.IsUpgrading(facts.Cluster) && !isRecordedEverywhere && versions.DistinctBy(v => v.Minor).Count() < 2)
+        {
+            yield break;
+        }
+
+        Match recorded = UpgradeCommand().Match(records.FirstOrDefault(record => record is not null) ?? "");
+        bool isDowngrade = recorded.Success ? recorded.Groups["down"].Success : facts.Health.Any(h => h.DowngradeTarget is not null);
+        string target = recorded.Success ? recorded.Groups["version"].Value : $"{(isDowngrade ? versions.Min() : versions.Max())}";
+        Proposal update = Rolling(advice, $"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade);
+        Proposal finish = update.With("EtcdVersion", target);
+        yield return advice.Finding(
+            UpgradeUnfinished, Warning, null,
+            "an upgrade is unfinished"
+                + (versions.Length > 0 ? $"; the members run etcd {string.Join(" and ", versions.AsEnumerable())}" : ""),
+            isDowngrade ? finish.With("Downgrade", true) : finish,
+            update.With("Undo", true) with
+            {
+                Condition = EtcdActionCondition.ChangeIsUnwanted,
+                Description = "If you want to keep the previous version, roll back instead.",
+                IsPossible = update.IsPossible && versions.Length > 1,
+            });
+    }
+
+    public static IEnumerable<EtcdFinding> OfCaRotation(Advice advice)
+    {
+        ClusterFacts cluster = advice.Facts.Cluster;
+        if (cluster.Staged.IsRotatingCa)
+        {
+            yield return advice.Finding(
+                CaRotationUnfinished, Warning, null, "a CA rotation is unfinished",
+                Rolling(advice, "Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa));
+        }
+        else if (UnfinishedRule.RecordedRotation(cluster) is { } recorded)
+        {
+            yield return advice.Finding(
+                CaRotationUnfinished, Warning, null, $"a CA rotation from another staging folder is unfinished: {recorded}",
+                Proposals.Manual(
+                    "Run Get-EtcdCluster with the staging folder in which the CA rotation was started. If that folder is lost, run "
+                    + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder."));
+        }
+    }
+
+    // An upgrade and a CA rotation restart every member. They need a healthy cluster without alarms.
+    private static Proposal Rolling(Advice advice, string description, string cmdlet, ClusterOperation operation)
+    {
+        Proposal rolling = advice.Commands.OnHealthyCluster(description, cmdlet, operation);
+        return rolling with { IsPossible = rolling.IsPossible && !advice.Facts.View.Alarms.Any() };
+    }
+
+    private static Proposal? FinishMemberChange(Advice advice, Match command)
+    {
+        (string name, string address) = (command.Groups["name"].Value, command.Groups["address"].Value);
+        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        EtcdMember? member = facts.Topology.Members.FirstOrDefault(m => m.Name == name);
+        EtcdQuorumMember? listed = member is null ? null : MemberListRule.Find(facts.Quorum, member);
+        return command.Groups["verb"].Value switch
+        {
+            "Add" when member is null && MemberListRule.Find(facts.Quorum, new(name, address)) is not null
+                => commands.Add(new(name, address)),
+            _ when member is null => null,
+            "Remove" when listed is null => commands.Remove(member),
+            "Repair" when listed is not { IsLearner: false } => commands.Repair(member, address.Length > 0 ? address : null),
+            "Set" when address.Length > 0 => listed is null ? commands.Change(member, member with { Address = address }) : null,
+            "Set" when listed?.Name == command.Groups["new"].Value => commands.Change(member, member with { Name = listed.Name }),
+            _ => null,
+        };
+    }
+
+    [GeneratedRegex(@"^(?:(?<verb>Add)-EtcdMember '(?<name>[\w.-]+)=(?<address>[0-9a-fA-F.:]+)'"
+        + @"|(?<verb>Remove|Repair|Set)-EtcdMember -Member (?<name>[\w.-]+)"
+        + @"(?: -Address (?<address>[0-9a-fA-F.:]+)| -NewName (?<new>[\w.-]+))?)$")]
+    private static partial Regex MemberChangeCommand();
+
+    [GeneratedRegex(@"^Update-EtcdCluster -EtcdVersion (?<version>\d+\.\d+\.\d+)(?<down> -Downgrade)?$")]
+    private static partial Regex UpgradeCommand();
+}

@@ -1,0 +1,29 @@
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>The precondition of a membership change: except for the changed member, etcd's member list must match the topology.</summary>
+internal static class MemberListRule
+{
+    /// <summary>
+    /// Finds the entry in etcd's member list that has the same peer URL as the given member of the topology. The search does not use the
+    /// member's name, because a different member may have taken over that name.
+    /// </summary>
+    public static EtcdQuorumMember? Find(EtcdQuorum cluster, EtcdMember member)
+        => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
+
+    /// <summary>Describes each other member that is a learner, or that does not have the address that the topology specifies.</summary>
+    /// <param name="before">The changed member's definition before the change.</param>
+    /// <param name="after">Its definition after the change. After an interruption, the member list may already match this one.</param>
+    public static IEnumerable<string> Differences(EtcdQuorum cluster, EtcdMember before, EtcdMember after)
+    {
+        EtcdMember[] expected = [.. cluster.Topology.Members.Where(m => m.Name != before.Name)];
+        (EtcdQuorumMember? old, EtcdQuorumMember? changed) = (Find(cluster, before), Find(cluster, after));
+        return
+        [
+            .. cluster.Members.Where(m => m != old && m != changed && (m.IsLearner || !expected.Any(e => Find(cluster, e) == m)))
+                .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
+            .. expected.Where(m => Find(cluster, m) is null).Select(m => $"{m} is not a member at {m.PeerUrl(cluster.Topology)}"),
+        ];
+    }
+}

@@ -1,0 +1,27 @@
+using static EtcdHa.EtcdError;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>Adds the next steps of the diagnosis to an error that the state of the cluster has caused.</summary>
+internal static class ErrorAdvice
+{
+    // An error shows only the first steps. Later steps often depend on the result of the first one.
+    private const int MaxSteps = 4;
+
+    /// <summary>Checks whether the correct reaction to an error depends on the state of the cluster.</summary>
+    public static bool Applies(EtcdHaException error) => error.Id
+        is BootstrapRefused or MemberDataMissing or HostBelongsToOtherCluster or HostIdentityMismatch or RestoreUnfinished
+        or OperationUnfinished or RemovalBreaksQuorum or PlanBreaksQuorum or QuorumAtRisk or ClusterUnhealthy or DataInconsistent
+        or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
+        or SurvivorDataMissing or CaRotationClusterUnhealthy;
+
+    public static void Add(EtcdHaException error, EtcdClusterStatus status)
+    {
+        error.Findings = status.Findings;
+        if (status.NextSteps.Count > 0)
+        {
+            error.RecommendedAction = string.Join(
+                '\n', [error.RecommendedAction, "Next steps:", .. StatusSummary.Steps(status.NextSteps.Take(MaxSteps))]);
+        }
+    }
+}

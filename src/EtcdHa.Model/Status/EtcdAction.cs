@@ -1,0 +1,46 @@
+using System.Collections.ObjectModel;
+
+namespace EtcdHa;
+
+/// <summary>One way to resolve a finding: a command to run, or a task that the operator must do by hand.</summary>
+public sealed record EtcdAction : ICompactJson
+{
+    /// <summary>
+    /// The answer to a question that only the operator can decide, such as whether a host is gone permanently. Use the action only if
+    /// this condition is true.
+    /// </summary>
+    public EtcdActionCondition Condition { get; init; }
+
+    /// <summary>What the action does, including its condition, in one or more sentences.</summary>
+    public required string Description { get; init; }
+
+    /// <summary>The names of the members that the action concerns; empty if it concerns the whole cluster.</summary>
+    public IReadOnlyList<string> Members { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
+    /// <summary>
+    /// The command line to paste into PowerShell; empty for a manual task. Replace a placeholder such as <c>&lt;new host&gt;</c> first.
+    /// </summary>
+    public string Command { get; init; } = "";
+
+    /// <summary>The name of the cmdlet in <see cref="Command"/>; empty for a manual task.</summary>
+    public string Cmdlet { get; init; } = "";
+
+    /// <summary>
+    /// The cmdlet's parameters for splatting, including Topology and StagingPath. A switch has the value true. A placeholder has the value
+    /// null, so you must set it.
+    /// </summary>
+    public IReadOnlyDictionary<string, object?> Parameters { get; init => field = new ParameterList(value); } = new ParameterList([]);
+
+    /// <summary>What is lost by this action; empty if nothing is lost.</summary>
+    public string DataLoss { get; init; } = "";
+
+    /// <summary>Returns the description, followed by the command.</summary>
+    public override string ToString() => $"{Description} {Command}".TrimEnd();
+
+    // Shows the parameter names in tables and CSV files, instead of the name of the dictionary's type.
+    private sealed class ParameterList(IEnumerable<KeyValuePair<string, object?>> values)
+        : ReadOnlyDictionary<string, object?>(values.ToDictionary(StringComparer.OrdinalIgnoreCase))
+    {
+        public override string ToString() => string.Join(", ", Keys);
+    }
+}

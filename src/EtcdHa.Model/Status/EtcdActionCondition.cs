@@ -1,0 +1,32 @@
+namespace EtcdHa;
+
+/// <summary>A fact that EtcdHa cannot observe, and that decides whether an action is the correct one.</summary>
+public enum EtcdActionCondition
+{
+    /// <summary>The action applies without further questions.</summary>
+    None,
+
+    /// <summary>The unreachable host can be started or reconnected.</summary>
+    HostCanReturn,
+
+    /// <summary>The unreachable host is gone permanently.</summary>
+    HostIsGone,
+
+    /// <summary>The cluster has never been installed.</summary>
+    NotInstalled,
+
+    /// <summary>The operator wants to undo the change instead of finishing or accepting it.</summary>
+    ChangeIsUnwanted,
+
+    /// <summary>The hosts still run this cluster, which was changed from another workstation.</summary>
+    ChangedElsewhere,
+
+    /// <summary>The member is no longer needed.</summary>
+    MemberIsUnwanted,
+
+    /// <summary>The data on the host is no longer needed.</summary>
+    DataIsUnwanted,
+
+    /// <summary>The previous action was tried, and etcd still does not become healthy.</summary>
+    StartFailed,
+}

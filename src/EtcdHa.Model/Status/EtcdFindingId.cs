@@ -1,0 +1,104 @@
+namespace EtcdHa;
+
+/// <summary>The stable identifiers of findings.</summary>
+public enum EtcdFindingId
+{
+    /// <summary>The cluster has not been installed, or its installation was interrupted before it had a quorum.</summary>
+    NotInstalled,
+
+    /// <summary>The topology or the staging folder is missing information that the hosts have, or is older than the hosts.</summary>
+    LocalStateStale,
+
+    /// <summary>The cluster has no quorum.</summary>
+    QuorumLost,
+
+    /// <summary>EtcdHa could not determine whether the cluster has a quorum.</summary>
+    QuorumUnknown,
+
+    /// <summary>The cluster has a quorum, but loses it if one more member fails.</summary>
+    NoFaultTolerance,
+
+    /// <summary>The healthy members report different leaders or Raft terms.</summary>
+    LeaderUnstable,
+
+    /// <summary>A restore was interrupted or is still running.</summary>
+    RestoreUnfinished,
+
+    /// <summary>An upgrade or downgrade was paused or interrupted, or is still running.</summary>
+    UpgradeUnfinished,
+
+    /// <summary>A CA rotation was paused or interrupted, or is still running.</summary>
+    CaRotationUnfinished,
+
+    /// <summary>The addition, removal, repair or change of a member was interrupted or is still running.</summary>
+    MemberChangeUnfinished,
+
+    /// <summary>The member does not respond, and EtcdHa could not find out why.</summary>
+    MemberUnreachable,
+
+    /// <summary>Stop-EtcdMember stopped the member.</summary>
+    MemberStopped,
+
+    /// <summary>The member has its data, but etcd is not running or is not healthy.</summary>
+    MemberDown,
+
+    /// <summary>The member is a learner, or has never started.</summary>
+    MemberNotJoined,
+
+    /// <summary>The member is in the topology but not in the cluster.</summary>
+    MemberNotInCluster,
+
+    /// <summary>The member is in the cluster but not in the topology.</summary>
+    MemberNotInTopology,
+
+    /// <summary>The member has not applied 5000 or more Raft entries.</summary>
+    MemberLagging,
+
+    /// <summary>The member's data is missing or damaged, or belongs to another member.</summary>
+    MemberDataLost,
+
+    /// <summary>The member's data is on an unmounted file system, or in a different directory than the topology specifies.</summary>
+    MemberDataUnavailable,
+
+    /// <summary>The host has data with another cluster ID and a higher revision than the running cluster.</summary>
+    MemberDataNewer,
+
+    /// <summary>The member's host now belongs to another etcd cluster.</summary>
+    HostInOtherCluster,
+
+    /// <summary>The members have different data at the same revision.</summary>
+    DataInconsistent,
+
+    /// <summary>An etcd alarm is active, so the cluster rejects writes.</summary>
+    AlarmActive,
+
+    /// <summary>A database has reached 80% of its quota.</summary>
+    DatabaseNearQuota,
+
+    /// <summary>The file system of the data directory is full or almost full.</summary>
+    DiskSpaceLow,
+
+    /// <summary>The kubelet is not running, so etcd would not be restarted after a failure.</summary>
+    KubeletDown,
+
+    /// <summary>A setting endangers the data or the security of the cluster, such as <c>--force-new-cluster</c>.</summary>
+    DangerousSetting,
+
+    /// <summary>A certificate expires within 30 days.</summary>
+    CertificateExpiring,
+
+    /// <summary>A certificate has expired.</summary>
+    CertificateExpired,
+
+    /// <summary>The etcd client certificate of an API server is missing, invalid or not protected.</summary>
+    CertificateInvalid,
+
+    /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>
+    BackupMissing,
+
+    /// <summary>A check was not requested, or does not apply in the current state.</summary>
+    CheckSkipped,
+
+    /// <summary>A check was attempted and failed. The cluster's state cannot be Ok.</summary>
+    CheckFailed,
+}

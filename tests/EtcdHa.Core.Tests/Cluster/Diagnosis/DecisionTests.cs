@@ -1,0 +1,145 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using Xunit.Sdk;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>
+/// Checks the guard and the diagnosis in every state of three members, and in a sample of the states of five. In each state, the guard must
+/// refuse what breaks a rule of the architecture, and following the advice must lead to a healthy cluster without a refused command.
+/// </summary>
+public sealed class DecisionTests(ITestOutputHelper output)
+{
+    private const int MaxCommands = 6;
+
+    public static MatrixTheoryData<string, string> Situations { get; } = new(Enum.GetNames<Unfinished>(), Enum.GetNames<Workstation>());
+
+    [Theory]
+    [MemberData(nameof(Situations))]
+    public void Every_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation) => Check(
+        ModelCluster.AllOfThree().Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation))),
+        MaxCommands);
+
+    // Half of the sampled hosts are healthy. Otherwise, almost no sampled cluster would have a quorum.
+    [Fact]
+    public void A_sample_of_the_states_of_five_members_is_guarded_and_has_a_way_out()
+    {
+        var random = new Random(25);
+        Check(
+            Enumerable.Range(0, 10_000).Select(_ => new ModelCluster(
+                [.. Enumerable.Range(0, 5).Select(_ => random.Next(2) == 0 ? ModelHost.Healthy : Any(ModelCluster.HostStates))],
+                Any(Enum.GetValues<Unfinished>()), Any(Enum.GetValues<Workstation>()))),
+            MaxCommands + 2);
+
+        T Any<T>(T[] values) => values[random.Next(values.Length)];
+    }
+
+    private void Check(IEnumerable<ModelCluster> states, int maxCommands)
+    {
+        ModelCluster[] possible = [.. states.Where(state => state.IsPossible)];
+        Dictionary<(string, bool), int> known = [];
+        List<(string Rule, string Example)> failures = [];
+        int longest = 0;
+        foreach (ModelCluster state in possible)
+        {
+            List<string> trace = [];
+            try
+            {
+                StatusFacts facts = ModelFacts.Of(state);
+                CheckGuard(state, facts);
+                foreach (bool hostsReturn in state.Hosts.All(h => h.IsReachable) ? [true] : (bool[])[true, false])
+                {
+                    trace.Clear();
+                    int commands = Follow(state, facts, hostsReturn, known, trace);
+                    Assert.True(commands <= maxCommands, $"the advice needs {commands} commands");
+                    longest = Math.Max(longest, commands);
+                }
+            }
+            catch (XunitException e)
+            {
+                failures.Add((e.Message, string.Join("\n    ", trace.DefaultIfEmpty($"{state}"))));
+            }
+        }
+
+        output.WriteLine($"{possible.Length} states; the longest way out has {longest} commands");
+        Assert.True(failures.Count == 0, string.Join(
+            '\n', failures.GroupBy(f => f.Rule).Select(same => $"{same.Count()} states: {same.Key}\n    {same.First().Example}")));
+    }
+
+    // Follows the advice until the cluster is healthy, and returns the number of commands.
+    private static int Follow(ModelCluster state, StatusFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
+    {
+        (string, bool) key = (state.ToString(), hostsReturn || state.Hosts.All(h => h.IsReachable));
+        if (known.TryGetValue(key, out int commands))
+        {
+            return commands;
+        }
+
+        Assert.False(trace.Contains(key.Item1), "the advice runs in a circle");
+        trace.Add(key.Item1);
+        facts ??= ModelFacts.Of(state);
+        IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+        var model = new ModelOperator(state, facts);
+        bool isDone = state is { IsHealthy: true, Unfinished: Unfinished.None or Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped };
+        Assert.True(isDone || ClusterDiagnosis.StateOf(facts, findings) != EtcdClusterState.Ok, "the state is Ok, but the cluster is not");
+        Assert.True(!isDone || findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance), "a healthy cluster has a problem");
+        if (isDone)
+        {
+            return known[key] = 0;
+        }
+
+        foreach (EtcdFinding finding in findings.Where(f => f.IsProblem))
+        {
+            foreach (EtcdAction action in finding.Actions.Where(action => model.Holds(action.Condition, hostsReturn)))
+            {
+                trace.Add($"  {finding.Id}: {action}");
+                if (model.Run(finding, action, hostsReturn) is { } next)
+                {
+                    return known[key] = Follow(next, null, hostsReturn, known, trace) + (action.Cmdlet.Length > 0 ? 1 : 0);
+                }
+            }
+        }
+
+        trace.AddRange(findings.Where(f => f.IsProblem).Select(f => $"  ({f.Id} {f.Member}: {string.Join(" | ", f.Actions.Select(a => a.Condition))})"));
+        throw new XunitException("there is no way out");
+    }
+
+    private static void CheckGuard(ModelCluster state, StatusFacts facts)
+    {
+        int[] all = [.. state.Indexes], reachable = [.. all.Where(i => state.Hosts[i].IsReachable)];
+        foreach (int i in reachable)
+        {
+            ModelHost host = state.Hosts[i];
+            Refuses(host.Data == Data.Foreign, "rule 2: a host of another cluster is changed", [i], Stop, Operate, Install, CopyFiles, UninstallCluster, ClusterOperation.Restore);
+            Refuses(host.Data != state.Expected, "rule 4: a member is installed without its data", [i], Install);
+        }
+
+        int empty = reachable.Count(i => state.Hosts[i].Data == Data.Empty);
+        Refuses(2 * empty > all.Length, "rule 4: a majority without data can be started", all, Operate, Upgrade, RotateCa);
+        Refuses(
+            state.Workstation == Workstation.OldCertificates && state.Hosts.Any(h => h.IsUsable && h.Data != Data.Older), "rule 2: newer certificates are replaced", all,
+            Install, CopyFiles, Upgrade, AddMember, RepairMember, ClusterOperation.Restore);
+        Refuses(
+            state.Workstation == Workstation.OldClusterId && 2 * reachable.Count(i => state.Hosts[i] is { Data: Data.Own, Pod: Pod.Running }) > all.Length,
+            "rule 2: a topology from before a restore is applied", all, Install, Operate, Stop, RepairMember, UninstallCluster);
+        Refuses(
+            state.Live == state.Expected && reachable.Any(i => state.IsHeld(i) && state.Serves(i)) && reachable.Any(i => !state.IsHeld(i) && state.Serves(i)),
+            "rule 3: another command finishes an upgrade", all, Install, AddMember, RotateCa);
+        foreach (int i in all.Where(i => state.Live == state.Expected && state.Serves(i)))
+        {
+            bool isAllowed = QuorumRule.Decide(new(EtcdQuorumStep.Stop, facts.Topology.Members[i]), facts.View, TimeSpan.Zero).IsAllowed;
+            Assert.True(!isAllowed || state.With([i], h => h with { Pod = Pod.Stopped }).Live is not null, "rule 4: a stop takes away the quorum");
+        }
+
+        void Refuses(bool applies, string rule, int[] targets, params ClusterOperation[] operations)
+        {
+            foreach (ClusterOperation operation in applies ? operations : [])
+            {
+                ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])]);
+                Assert.True(SafetyRules.Refusal(facts.Cluster, request) is not null, $"{rule} by {operation}");
+            }
+        }
+    }
+}

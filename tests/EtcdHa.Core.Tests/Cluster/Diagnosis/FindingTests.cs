@@ -1,0 +1,205 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Tests.Documents.Pki;
+using static EtcdHa.EtcdClusterState;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The findings that <see cref="DecisionTests"/> does not reach, because its model has no disks, alarms or backups.</summary>
+public sealed class FindingTests
+{
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
+    private static readonly StatusFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
+
+    [Fact]
+    public void A_healthy_cluster_is_Ok_and_lists_what_was_not_checked()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Healthy);
+
+        Assert.Equal((Ok, 0), (status.State, status.NextSteps.Count));
+        Assert.All(status.Findings, f => Assert.Equal((CheckSkipped, EtcdFindingSeverity.NotChecked), (f.Id, f.Severity)));
+        Wording.Approve(status.Notes);
+    }
+
+    [Theory]
+    [InlineData(3, AtRisk)]
+    [InlineData(200, Degraded)]
+    [InlineData(300, Ok)]
+    public void The_disk_needs_room_for_the_log_and_a_second_database(long freeMiB, EtcdClusterState expected) => Assert.Equal(
+        expected,
+        ClusterStatus.Of(Healthy with
+        {
+            Details = Healthy.Details.ToDictionary(d => d.Key, d => new HostDetails { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 }),
+        }).State);
+
+    [Fact]
+    public void A_host_that_cannot_be_inspected_is_not_Ok_and_the_error_is_quoted()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
+
+        EtcdFinding finding = Problem(facts with { HostErrors = new Dictionary<string, string> { ["infra2"] = "Permission denied (publickey)" } }, Degraded);
+
+        Assert.Equal((CheckFailed, "infra2"), (finding.Id, finding.Member));
+        Wording.Mentions(finding.Evidence, "Permission denied (publickey)");
+    }
+
+    [Fact]
+    public void D12_A_comparison_that_etcd_refuses_is_not_Ok_and_the_error_is_quoted()
+    {
+        EtcdFinding finding = Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown), Degraded);
+
+        Assert.Equal(CheckFailed, finding.Id);
+        Wording.Mentions(finding.Evidence, "etcdserver: permission denied");
+    }
+
+    [Fact]
+    public void A_member_with_other_data_than_the_majority_is_repaired()
+    {
+        EtcdAction repair = Assert.Single(Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent), AtRisk).Actions);
+
+        Assert.Equal("Repair-EtcdMember", repair.Cmdlet);
+        Assert.Equal(["infra2"], (string[])repair.Parameters["Member"]!);
+        Assert.NotEmpty(repair.DataLoss);
+    }
+
+    [Fact]
+    public void D1_Without_a_majority_no_command_is_recommended_that_discards_data() => Assert.All(
+        Problem(Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority), AtRisk).Actions,
+        action => Assert.Empty(action.Command));
+
+    [Theory]
+    [InlineData(-1, CertificateExpired, AtRisk)]
+    [InlineData(29, CertificateExpiring, Degraded)]
+    public void A_certificate_file_on_a_host_is_renewed_before_it_expires(int days, EtcdFindingId id, EtcdClusterState state)
+    {
+        const string Name = KubeadmCertificates.ApiServerClientName;
+        DateTimeOffset issued = ModelFacts.Now.AddDays(days - 100);
+        PlacedCertificate old = new(Make.Leaf(Make.Authority(), Make.Profile(Name, Healthy.Topology.Members[2]), issued, TimeSpan.FromDays(100)).Pem, issued);
+
+        EtcdFinding finding = Problem(WithLastHost(Healthy, h => h with { Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates) { [Name] = old } }), state);
+
+        Assert.Equal((id, "Update-EtcdCertificate"), (finding.Id, finding.Actions[0].Cmdlet));
+    }
+
+    [Theory]
+    [InlineData("--unsafe-no-fsync")]
+    [InlineData("--strict-reconfig-check=false")]
+    [InlineData("--force-new-cluster")]
+    public void A_dangerous_flag_that_is_not_in_the_topology_is_removed_by_an_installation(string flag)
+    {
+        EtcdFinding finding = Problem(WithLastHost(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", $"    - etcd\n    - {flag}\n") }), Degraded);
+
+        Assert.Equal((DangerousSetting, "Install-EtcdCluster"), (finding.Id, finding.Actions[0].Cmdlet));
+        Wording.Mentions(finding.Evidence, flag);
+    }
+
+    [Theory]
+    [InlineData(null, Degraded)]
+    [InlineData(72, Degraded)]
+    [InlineData(24, Ok)]
+    public void A_backup_folder_must_have_a_recent_backup(int? hoursAgo, EtcdClusterState expected)
+    {
+        EtcdBackup[] backups = hoursAgo is not { } hours ? [] :
+        [
+            new() { Path = "/b/1.db", Cluster = "prod", ClusterId = Healthy.Topology.ClusterId, Time = ModelFacts.Now.AddHours(-hours), Source = "", Snapshot = Healthy.Snapshots[0] },
+        ];
+
+        EtcdClusterStatus status = ClusterStatus.Of(Healthy with { Backups = backups, BackupFolder = "/b" });
+
+        Assert.Equal(expected, status.State);
+        Assert.Equal(expected == Ok ? [] : ["/b"], status.NextSteps.Select(step => step.Parameters["Path"]));
+    }
+
+    [Fact]
+    public void A_held_change_to_an_older_patch_release_is_finished_with_that_release()
+    {
+        StatusFacts facts = WithLastHost(Healthy, h => h with
+        {
+            Etcd = WithManifest(h.Etcd, "3.5.16-0", "3.5.9-0"),
+            Operations = new Dictionary<OperationKind, string> { [OperationKind.Upgrade] = "Update-EtcdCluster -EtcdVersion 3.5.9" },
+        });
+
+        Assert.Equal("3.5.9", Problem(facts, Degraded).Actions[0].Parameters["EtcdVersion"]);
+    }
+
+    [Theory]
+    [InlineData("Repair-EtcdMember -Member infra2 -Address 10.0.0.9", "-Member infra2 -Address 10.0.0.9")]
+    [InlineData("Remove-EtcdMember -Member infra2", "-Member infra2")]
+    [InlineData("Remove-EtcdMember -Member infra1", null)]
+    [InlineData("Remove-EtcdMember -Member infra2; Remove-Item ~ -Recurse", null)]
+    public void A_recorded_command_is_recommended_only_if_it_is_valid_and_fits_the_member_list(string recorded, string? arguments)
+    {
+        StatusFacts facts = WithLastHost(
+            ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }])),
+            h => h with { Operations = new Dictionary<OperationKind, string> { [OperationKind.MemberChange] = recorded } });
+
+        Assert.Equal(
+            arguments is null ? [] : [$"{recorded.Split(' ')[0]} '{facts.Topology.Path}' {arguments}"],
+            ClusterDiagnosis.Of(facts).Where(f => f.Id == MemberChangeUnfinished).Select(f => f.Actions[0].Command));
+    }
+
+    [Fact]
+    public void D15_Without_a_quorum_the_remedy_of_a_member_is_not_a_repair() => Assert.All(
+        MemberStatuses.Of(ModelFacts.Of(new([Up, Wiped, Wiped]))),
+        member =>
+        {
+            Wording.Mentions(member.Remedy, "Restore-EtcdCluster");
+            Assert.DoesNotContain("Repair-EtcdMember", member.Remedy, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void U6_An_unreachable_host_has_both_actions_and_the_question_that_decides()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited, IsReachable: false)])));
+
+        Assert.Equal([EtcdActionCondition.HostCanReturn, EtcdActionCondition.HostIsGone], status.NextSteps.Select(step => step.Condition));
+        Assert.Null(status.NextSteps[1].Parameters["Address"]);
+        Wording.Approve(StatusSummary.Steps(status.NextSteps), "'[^']*'");
+    }
+
+    [Fact]
+    public void An_error_ends_with_the_next_steps_of_the_diagnosis()
+    {
+        var error = new EtcdHostException(EtcdError.MemberDataMissing, "host", "infra2");
+
+        ErrorAdvice.Add(error, ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Wiped]))));
+
+        Assert.True(ErrorAdvice.Applies(error));
+        Assert.Contains(error.Findings, f => f.Id == MemberDataLost);
+        Assert.Matches("Repair-EtcdMember '.*' -Member infra2$", error.RecommendedAction);
+    }
+
+    private static EtcdFinding Problem(StatusFacts facts, EtcdClusterState expected)
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+        Assert.Equal(expected, status.State);
+        return Assert.Single(status.Findings, f => f.IsProblem);
+    }
+
+    private static StatusFacts Compared(params EtcdDataState[] states) => Healthy with
+    {
+        Comparison = [.. Healthy.Comparison.Zip(states, (row, state) => row with { State = state, Reason = "etcdserver: permission denied" })],
+    };
+
+    private static StatusFacts WithLastHost(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
+        => new(facts.View, facts.Cluster with { Hosts = [.. facts.Cluster.Hosts.SkipLast(1), change(facts.Cluster.Hosts[^1])] })
+        {
+            Details = facts.Details,
+            Comparison = facts.Comparison,
+        };
+
+    private static HostEtcd WithManifest(HostEtcd host, string old, string replacement)
+    {
+        string manifest = host.Manifest!.Replace(old, replacement, StringComparison.Ordinal);
+        IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
+        EtcdProcess[] processes = [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))];
+        return host with { Manifest = manifest, All = processes, Own = processes };
+    }
+}

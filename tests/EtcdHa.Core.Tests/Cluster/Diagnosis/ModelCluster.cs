@@ -1,0 +1,147 @@
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+internal enum Data
+{
+    /// <summary>The newest data of the cluster.</summary>
+    Own,
+
+    /// <summary>Data from before a restore, with the old cluster ID.</summary>
+    Older,
+    Empty,
+
+    /// <summary>The data of a second cluster, which has its own CA.</summary>
+    Foreign,
+}
+
+internal enum Pod
+{
+    Running,
+
+    /// <summary>The manifest is present, but etcd is not running.</summary>
+    Exited,
+
+    /// <summary>Stop-EtcdMember has moved the manifest aside.</summary>
+    Stopped,
+    NoManifest,
+}
+
+internal enum Role
+{
+    Voter,
+    Learner,
+    Removed,
+}
+
+internal enum Unfinished
+{
+    None,
+
+    /// <summary>The hosts have the record of a restore, but no data has been replaced.</summary>
+    RestorePrepared,
+
+    /// <summary>The restore has put the data in place that counts as <see cref="Data.Own"/>.</summary>
+    RestoreSwapped,
+    UpgradeHoldsFirst,
+    UpgradeHoldsLast,
+    CaRotationHere,
+    CaRotationElsewhere,
+
+    /// <summary>The hosts have the record of a repair of the last member.</summary>
+    Repair,
+}
+
+internal enum Workstation
+{
+    Fresh,
+
+    /// <summary>The certificates were renewed from another workstation.</summary>
+    OldCertificates,
+
+    /// <summary>The cluster was restored from another workstation, so the topology has the ID of the <see cref="Data.Older"/> data.</summary>
+    OldClusterId,
+}
+
+internal readonly record struct ModelHost(Role Role, Data Data, Pod Pod, bool IsReachable = true)
+{
+    public static ModelHost Healthy => new(Role.Voter, Data.Own, Pod.Running);
+
+    public bool IsUsable => IsReachable && Data != Data.Foreign;
+
+    public override string ToString() => $"{Role}/{Data}/{Pod}{(IsReachable ? "" : "/unreachable")}";
+}
+
+/// <summary>The true state of a cluster. The model uses none of the module's rules.</summary>
+internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = Unfinished.None, Workstation Workstation = Workstation.Fresh)
+{
+    /// <summary>Every state of a host. Without SSH, only the difference between a running and a powered-off host can be seen.</summary>
+    public static readonly ModelHost[] HostStates =
+    [
+        .. from role in Enum.GetValues<Role>()
+           from host in (ModelHost[])
+           [
+               .. Enum.GetValues<Pod>().Select(etcd => new ModelHost(role, Data.Own, etcd)),
+               .. from data in (Data[])[Data.Older, Data.Empty]
+                  from etcd in (Pod[])[Pod.Running, Pod.Exited, Pod.NoManifest]
+                  select new ModelHost(role, data, etcd),
+               new(role, Data.Foreign, Pod.Running),
+               new(role, Data.Own, Pod.Running, IsReachable: false),
+               new(role, Data.Own, Pod.Exited, IsReachable: false),
+           ]
+           select host,
+    ];
+
+    /// <summary>The data that has the cluster ID of the topology.</summary>
+    public Data Expected => Workstation == Workstation.OldClusterId ? Data.Older : Data.Own;
+
+    public Data Other => Expected == Data.Own ? Data.Older : Data.Own;
+
+    /// <summary>The data that is served with a quorum; null if there is no quorum.</summary>
+    public Data? Live => HasQuorum(Expected) ? Expected : HasQuorum(Other) ? Other : null;
+
+    public bool IsHealthy => Live == Expected && Indexes.All(i => Serves(i) && Hosts[i].IsReachable);
+
+    public IEnumerable<int> Indexes => Enumerable.Range(0, Hosts.Length);
+
+    /// <summary>Whether etcd can get into this state: it keeps at least one voter, and allows at most one learner.</summary>
+    public bool IsPossible => Hosts.Any(h => h.Role == Role.Voter) && Hosts.Count(h => h.Role == Role.Learner) <= 1;
+
+    /// <summary>Returns every state of three hosts. The members are interchangeable, so states that differ only in order count once.</summary>
+    public static IEnumerable<ModelHost[]> AllOfThree() =>
+        from a in Enumerable.Range(0, HostStates.Length)
+        from b in Enumerable.Range(a, HostStates.Length - a)
+        from c in Enumerable.Range(b, HostStates.Length - b)
+        select new[] { HostStates[a], HostStates[b], HostStates[c] };
+
+    /// <summary>Returns a member's role in the cluster with the given data. Before the restore, all members were voters.</summary>
+    public Role RoleIn(Data data, int index) => data == Data.Older ? Role.Voter : Hosts[index].Role;
+
+    /// <summary>Checks whether etcd runs on a host. A removed member exits as soon as it reaches a voter.</summary>
+    public bool Runs(int index) => Hosts[index].Pod == Pod.Running && !IsRejected(index);
+
+    public bool IsRejected(int index) => Hosts[index] is { Role: Role.Removed, Data: Data.Own, Pod: Pod.Running or Pod.Exited }
+        && Hosts.Any(h => h is { Role: Role.Voter, Data: Data.Own, Pod: Pod.Running });
+
+    public bool Serves(int index) => Live is { } live && Votes(live, index);
+
+    public bool IsHeld(int index)
+        => (Unfinished == Unfinished.UpgradeHoldsFirst && index == 0) || (Unfinished == Unfinished.UpgradeHoldsLast && index == Hosts.Length - 1);
+
+    public ModelCluster With(IEnumerable<int> members, Func<ModelHost, ModelHost> change)
+        => this with { Hosts = [.. Hosts.Select((host, i) => members.Contains(i) ? change(host) : host)] };
+
+    public override string ToString() => $"{string.Join(", ", Hosts)}; {Unfinished}; {Workstation}";
+
+    private bool Votes(Data data, int index) => Hosts[index].Data == data && Hosts[index].Pod == Pod.Running && RoleIn(data, index) == Role.Voter;
+
+    private bool HasQuorum(Data data)
+    {
+        (int running, int voters) = (0, 0);
+        for (int i = 0; i < Hosts.Length; i++)
+        {
+            running += Votes(data, i) ? 1 : 0;
+            voters += RoleIn(data, i) == Role.Voter ? 1 : 0;
+        }
+
+        return 2 * running > voters;
+    }
+}

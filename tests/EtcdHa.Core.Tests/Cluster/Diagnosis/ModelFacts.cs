@@ -1,0 +1,190 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Documents.Pki;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>Computes what EtcdHa would observe of a <see cref="ModelCluster"/>.</summary>
+internal static class ModelFacts
+{
+    public static readonly string StagingPath = Path.GetFullPath("/prod/etcd-staging");
+    public static readonly DateTimeOffset Now = Make.Now.AddDays(1);
+
+    private const string Peer = KubeadmCertificates.PeerName;
+
+    private static readonly EtcdMember[] Members = [.. Enumerable.Range(0, 5).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
+    private static readonly PemWithKey Ca = Make.Authority(), OtherCa = Make.Authority();
+    private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now), BothCas = new(Ca.Pem + Make.Authority().Pem, Make.Now);
+    private static readonly Dictionary<(string, string), PlacedCertificate> Leaves = Issue(Ca, Make.Now);
+    private static readonly Dictionary<(string, string), PlacedCertificate> OldLeaves = Issue(Ca, Make.Now.AddHours(-1));
+    private static readonly Dictionary<(string, string), PlacedCertificate> ForeignLeaves = Issue(OtherCa, Make.Now);
+
+    private static readonly ConcurrentDictionary<(int, Data), EtcdTopology> Topologies = new();
+    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation), InspectedHost> Hosts = new();
+
+    public static StatusFacts Of(ModelCluster model)
+    {
+        EtcdTopology topology = TopologyOf(model.Hosts.Length, model.Expected);
+        int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
+        StagedFacts staged = new(StagingPath)
+        {
+            Topology = topology,
+            HasCaKey = true,
+            IsRotatingCa = model.Unfinished == Unfinished.CaRotationHere,
+            Ca = CaFile,
+            Leaves = model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves,
+        };
+        ClusterView view = ViewOf(model, topology);
+        return new(view, new(topology, staged, [.. reachable.Select(i => HostOf(model, i))], Now))
+        {
+            IsThroughSsh = true,
+            Details = reachable.ToDictionary(i => Members[i].Name, i => new HostDetails
+            {
+                FreeBytes = 10L << 30,
+                Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
+                Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
+            }),
+            Comparison = model.Live != model.Expected ? [] :
+            [
+                .. view.Quorum.Members.Where(ClusterView.IsHealthy).Select(m => new EtcdDataComparison
+                {
+                    Topology = topology,
+                    Member = m.Member,
+                    Name = m.Name,
+                    State = EtcdDataState.Consistent,
+                    Revision = RevisionOf(model.Expected),
+                }),
+            ],
+            Snapshots = [Snapshot(topology, "/prod/backup.db", revision: 50)],
+        };
+    }
+
+    public static EtcdSnapshot Snapshot(EtcdTopology topology, string path, long revision) => new()
+    {
+        Path = path,
+        Length = 1,
+        Sha256 = "sha256",
+        Revision = revision,
+        Members = [.. topology.Members.Select(m => new EtcdSnapshotMember("1", m.Name) { PeerUrls = [m.PeerUrl(topology)] })],
+    };
+
+    private static long RevisionOf(Data data) => data == Data.Older ? 100 : 200;
+
+    private static Dictionary<(string, string), PlacedCertificate> Issue(PemWithKey ca, DateTimeOffset time)
+        => Members.ToDictionary(m => (m.Name, Peer), m => new PlacedCertificate(Make.Leaf(ca, Make.Profile(Peer, m), time).Pem, time));
+
+    private static EtcdTopology TopologyOf(int size, Data data) => Topologies.GetOrAdd((size, data), _ =>
+    {
+        EtcdTopology topology = new()
+        {
+            Name = "prod",
+            Path = Path.GetFullPath("/prod/etcd.yaml"),
+            KubernetesVersion = "v1.33.13",
+            ImageTag = "3.5.16-0",
+            KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
+            InitialClusterToken = $"token-{data}",
+            Members = Members[..size],
+        };
+        return topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology)) };
+    });
+
+    private static InspectedHost HostOf(ModelCluster model, int index)
+    {
+        Pod etcd = model.IsRejected(index) ? Pod.Exited : model.Hosts[index].Pod;
+        return Hosts.GetOrAdd(
+            (model.Hosts.Length, index, model.Hosts[index].Data, etcd, model.Unfinished, model.Workstation), _ => Inspect(model, index, etcd));
+    }
+
+    private static InspectedHost Inspect(ModelCluster model, int index, Pod etcd)
+    {
+        (EtcdMember member, Data data, int size) = (Members[index], model.Hosts[index].Data, model.Hosts.Length);
+        Unfinished unfinished = data == Data.Foreign ? Unfinished.None : model.Unfinished;
+        EtcdTopology installed = TopologyOf(size, data == Data.Empty ? Data.Own : data);
+
+        // The manifests of the first members keep --initial-cluster-state=new, which makes a host without data dangerous.
+        string manifest = EtcdManifest.Write(installed with { ClusterId = null, ImageTag = model.IsHeld(index) ? "3.4.23-0" : "3.5.16-0" }, member);
+        IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
+        EtcdProcess[] processes = etcd == Pod.Running ? [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))] : [];
+        EtcdDataOwner owner = data == Data.Empty ? EtcdDataOwner.None : data == model.Expected ? EtcdDataOwner.ThisMember : EtcdDataOwner.AnotherCluster;
+        HostEtcd host = new(processes, processes, IsKubeletRunning: true, etcd is Pod.Running or Pod.Exited ? manifest : null, new(owner, $"{data} data"))
+        {
+            Stopped = etcd == Pod.Stopped ? manifest : null,
+            DataIds = data == Data.Empty ? null : new WalMetadata((ulong)index + 1, Convert.ToUInt64(installed.ClusterId, 16)),
+        };
+        Dictionary<string, PlacedCertificate> certificates = new()
+        {
+            [KubeadmCertificates.CaName] = data == Data.Foreign ? new(OtherCa.Pem, Make.Now)
+                : unfinished is Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere ? BothCas : CaFile,
+            [Peer] = (data == Data.Foreign ? ForeignLeaves : data == Data.Older && model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves)[(member.Name, Peer)],
+        };
+        bool isSwapped = unfinished == Unfinished.RestoreSwapped;
+        RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
+            ? new(isSwapped ? $"token-{Data.Own}" : "token-next", "another-snapshot for id by image", new(1, 2), isSwapped, HasFile: true, IsReady: false)
+            : null;
+        Dictionary<OperationKind, string> records = unfinished switch
+        {
+            Unfinished.UpgradeHoldsFirst or Unfinished.UpgradeHoldsLast => new() { [OperationKind.Upgrade] = "Update-EtcdCluster -EtcdVersion 3.5.16" },
+            Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere => new() { [OperationKind.CaRotation] = "Update-EtcdCertificateAuthority" },
+            Unfinished.Repair => new() { [OperationKind.MemberChange] = $"Repair-EtcdMember -Member infra{size - 1}" },
+            _ => [],
+        };
+        return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records) { AppliedSettings = new(HasCaKey: true, null) };
+    }
+
+    private static ClusterView ViewOf(ModelCluster model, EtcdTopology topology)
+    {
+        Data? live = model.Live;
+        string? clusterId = live is null ? null : TopologyOf(model.Hosts.Length, live.Value).ClusterId;
+        string leader = $"{model.Indexes.FirstOrDefault(model.Serves) + 1}";
+        return new()
+        {
+            Hosts = new Dictionary<string, HostEtcd>(),
+            Leader = live is null ? null : (leader, 1),
+            Quorum = new()
+            {
+                Topology = topology,
+                ClusterId = clusterId,
+                IsMemberListKnown = live is not null,
+                Members = [.. model.Indexes.Where(i => live is null || model.RoleIn(live.Value, i) != Role.Removed).Select(Entry)],
+            },
+        };
+
+        EtcdQuorumMember Entry(int i)
+        {
+            (ModelHost host, string id, bool serves) = (model.Hosts[i], $"{i + 1}", model.Serves(i));
+            bool answers = model.Runs(i) && host.Data is Data.Own or Data.Older;
+            bool isLearner = model.RoleIn(live ?? host.Data, i) == Role.Learner && (live is not null || answers);
+            bool follows = answers && host.Data == live;
+            EtcdEndpointHealth health = new() { Endpoint = "", Member = Members[i], Healthy = follows, Took = default };
+            return new()
+            {
+                Name = Members[i].Name,
+                Id = live is not null || answers ? id : null,
+                Member = Members[i],
+                PeerUrls = live is null ? [] : [$"https://{Members[i].Address}:2380"],
+                IsLearner = isLearner,
+                IsLeader = serves && id == leader,
+                ServingState = serves ? EtcdServingState.Serving
+                    : answers || (host.IsReachable && !model.Runs(i)) ? EtcdServingState.NotServing : EtcdServingState.Unknown,
+                Reason = serves ? "" : answers ? "no leader" : "connection refused",
+                Health = !answers ? health : health with
+                {
+                    HasQuorum = serves,
+                    MemberId = id,
+                    ClusterId = TopologyOf(model.Hosts.Length, host.Data).ClusterId,
+                    LeaderId = follows ? leader : null,
+                    Version = model.IsHeld(i) ? "3.4.23" : "3.5.16",
+                    Warning = host.Data == model.Expected ? "" : "another cluster ID",
+                },
+            };
+        }
+    }
+}

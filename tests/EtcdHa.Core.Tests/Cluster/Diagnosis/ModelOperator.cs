@@ -1,0 +1,159 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>
+/// Runs a recommended action on a <see cref="ModelCluster"/>. The test fails if the real guard refuses the command, if the model shows that
+/// the procedure cannot work, or if the action discards the newest data.
+/// </summary>
+internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
+{
+    /// <summary>Checks whether the condition of an action is true.</summary>
+    public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
+    {
+        EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted => true,
+        EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
+        EtcdActionCondition.HostIsGone => !hostsReturn,
+        EtcdActionCondition.StartFailed => model.Indexes.All(i => !model.Hosts[i].IsReachable || model.Hosts[i].Data != model.Expected
+            || model.Runs(i) || model.IsRejected(i) || model.Hosts[i].Role != Role.Voter),
+        _ => false,
+    };
+
+    /// <summary>Returns the state after the action; null if the action is a manual check that changes nothing.</summary>
+    public ModelCluster? Run(EtcdFinding finding, EtcdAction action, bool hostsReturn)
+    {
+        int[] members = Indexes(action.Parameters.GetValueOrDefault("Member"));
+        return action.Cmdlet switch
+        {
+            "" => Manual(finding, action, hostsReturn),
+            "Import-EtcdCluster" => Refresh(),
+            "Start-EtcdMember" => Start(Operate, members),
+            "Install-EtcdCluster" => Start(Install, members),
+            "Uninstall-EtcdMember" => Uninstall(members),
+            "Repair-EtcdMember" => Repair(members[0], action),
+            "Remove-EtcdMember" => Remove(members[0], action),
+            "Restore-EtcdCluster" => RestoreFrom(action),
+            "Update-EtcdCluster" => Finish(Upgrade),
+            "Update-EtcdCertificateAuthority" => Finish(RotateCa),
+            _ => throw new InvalidOperationException($"The model has no {action.Cmdlet}."),
+        };
+    }
+
+    private static int[] Indexes(object? names)
+        => [.. (names as IEnumerable<string> ?? (names is string name ? [name] : [])).Select(name => name[^1] - '0')];
+
+    private static void Require(bool holds, string rule) => Assert.True(holds, rule);
+
+    private void Guard(ClusterOperation operation, IEnumerable<int> targets, EtcdAction? action = null)
+    {
+        ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])])
+        {
+            MayFinishUpgrade = action?.Parameters.ContainsKey("FinishUpgrade") == true,
+        };
+        EtcdHaException? refusal = SafetyRules.Refusal(facts.Cluster, request);
+        Require(refusal is null, $"the guard refuses the command with {refusal?.Id}");
+        Require(2 * model.Hosts.Count(h => h.IsUsable) > model.Hosts.Length, "a majority of the hosts cannot be locked");
+    }
+
+    private ModelCluster? Manual(EtcdFinding finding, EtcdAction action, bool hostsReturn)
+    {
+        int[] members = Indexes(action.Members);
+        if (action.Condition == EtcdActionCondition.HostCanReturn || finding.Id == EtcdFindingId.CheckFailed)
+        {
+            return model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h) is var next
+                && !next.Hosts.SequenceEqual(model.Hosts) ? next : null;
+        }
+
+        return finding.Id == EtcdFindingId.CaRotationUnfinished ? model with { Unfinished = Unfinished.CaRotationHere }
+            : members.Length == 0 || members.Any(i => model.Hosts[i].IsUsable) ? null
+            : model.Live == Data.Own ? model.With(members, h => h with { Role = Role.Removed }) // etcdctl member remove
+            : model.With(members, h => new(h.Role, Data.Empty, Pod.NoManifest)); // New hosts
+    }
+
+    // The refresh adopts the cluster that has a quorum, or else the cluster ID of the majority. Without a majority, it keeps the topology's
+    // ID if any host has it.
+    private ModelCluster Refresh()
+    {
+        int Count(Data data) => model.Hosts.Count(h => h.IsReachable && h.Data == data);
+        Require(model.Live is { } live ? Count(live) > 0 : model.Hosts.Any(h => h.IsUsable), "no host shows the cluster");
+        Data found = model.Live
+            ?? (2 * Count(model.Other) > model.Hosts.Length || (Count(model.Expected) == 0 && Count(model.Other) > 0) ? model.Other : model.Expected);
+        return model with
+        {
+            Workstation = found == Data.Own ? Workstation.Fresh : Workstation.OldClusterId,
+            Hosts = [.. model.Hosts.Where(h => model.Live != Data.Own || found != Data.Own || h.Role != Role.Removed)],
+        };
+    }
+
+    private ModelCluster Start(ClusterOperation operation, int[] members)
+    {
+        Guard(operation, members);
+        Require(members.All(i => model.Hosts[i].IsReachable && model.Hosts[i].Data == model.Expected), "a member would start without its data");
+        Require(operation == Install || members.All(i => model.Hosts[i].Pod != Pod.NoManifest), "there is no manifest to start");
+        return model.With(members, h => h with { Pod = Pod.Running });
+    }
+
+    private ModelCluster Uninstall(int[] members)
+    {
+        Guard(Stop, members);
+        ModelCluster next = model.With(members, h => h with { Data = Data.Empty, Pod = Pod.NoManifest });
+        Require(model.Live is null, "the cluster has a quorum");
+        Require(HasNewest(next) || !HasNewest(model), "the last copy of the newest data is moved aside");
+        return next;
+    }
+
+    private ModelCluster Repair(int member, EtcdAction action)
+    {
+        RequireMemberChange(RepairMember, member, action);
+        Require(model.Hosts[member].IsUsable || action.Parameters.ContainsKey("Address"), "the host is unusable");
+        Require(
+            model.Indexes.All(i => i == member || model.Serves(i)) || (model.Hosts[member].Role == Role.Learner && model.Runs(member)),
+            "etcd adds no member while another voter is down");
+        return Changed(model.With([member], _ => ModelHost.Healthy with { Data = model.Expected }), action);
+    }
+
+    private ModelCluster Remove(int member, EtcdAction action)
+    {
+        RequireMemberChange(RemoveMember, member, action);
+        return Changed(model with { Hosts = [.. model.Hosts.Where((_, i) => i != member)] }, action);
+    }
+
+    private void RequireMemberChange(ClusterOperation operation, int member, EtcdAction action)
+    {
+        Guard(operation, [member], action);
+        Require(model.Live == model.Expected && !model.Serves(member), "there is no quorum, or the member is healthy");
+        Require(model.Indexes.All(i => i == member || model.RoleIn(model.Expected, i) == Role.Voter), "another member is not a voter");
+        Require(
+            model.Live == Data.Own || model.Hosts[member] is not { Data: Data.Own, IsReachable: true } || action.Condition == EtcdActionCondition.DataIsUnwanted,
+            "newer data is moved aside without a question");
+    }
+
+    private ModelCluster RestoreFrom(EtcdAction action)
+    {
+        int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember")), source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
+        Guard(ClusterOperation.Restore, model.Indexes.Except(lost));
+        Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
+        Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
+        Require(
+            model.Hosts.Where(h => h.IsUsable && h.Data != Data.Empty && !(model.Unfinished == Unfinished.RestoreSwapped && h is { Data: Data.Own, Pod: Pod.NoManifest }))
+                .GroupBy(h => h.Data).All(same => 2 * same.Count() <= model.Hosts.Length),
+            "the restore is refused, because a majority has data");
+        Require(!HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own), "the first source is not the newest data");
+        return new([.. model.Hosts.Select(h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })]);
+    }
+
+    private ModelCluster Finish(ClusterOperation operation)
+    {
+        Guard(operation, model.Indexes);
+        Require(model.IsHealthy, "the command needs a healthy cluster");
+        return model with { Unfinished = Unfinished.None };
+    }
+
+    private static ModelCluster Changed(ModelCluster next, EtcdAction action)
+        => next.Unfinished is Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped || action.Parameters.ContainsKey("FinishUpgrade")
+            ? next with { Unfinished = Unfinished.None } : next;
+
+    private static bool HasNewest(ModelCluster cluster) => cluster.Hosts.Any(h => h is { IsReachable: true, Data: Data.Own });
+}
