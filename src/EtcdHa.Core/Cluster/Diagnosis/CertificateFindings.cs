@@ -26,7 +26,7 @@ internal static class CertificateFindings
             Proposal rotate = advice.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
             yield return advice.Finding(
                 id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}",
-                rotate with { IsPossible = rotate.IsPossible && (advice.Commands.IsComplete || id == CertificateExpired) });
+                Proposals.Require(rotate, advice.Commands.IsComplete || id == CertificateExpired));
             yield break;
         }
 

@@ -81,8 +81,7 @@ internal static class DataFindings
                 .With("MinimumFreePercent", "0").With("MinimumFree", "0");
             yield return advice.Finding(
                 DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
-                advice.FirstAllowed(
-                    defragment with { IsPossible = defragment.IsPossible && inUse < QuotaWarningRatio * quota }, raiseQuota));
+                advice.FirstAllowed(Proposals.Require(defragment, inUse < QuotaWarningRatio * quota), raiseQuota));
         }
 
         if (facts.HasQuorum && Lag(facts) is { } lag and >= MaxLag)

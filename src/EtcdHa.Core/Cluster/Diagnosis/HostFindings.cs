@@ -52,11 +52,10 @@ internal static class HostFindings
     private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)
     {
         (StatusFacts facts, EtcdMember member) = (advice.Facts, host.Member);
-        bool isHealthy = facts.View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
-        Proposal Reinstall() => advice.Commands.InstallManifest(member) with
+        bool isHealthy = facts.IsHealthy(member);
+        Proposal Reinstall() => Proposals.Require(advice.Commands.InstallManifest(member), isHealthy && host.Etcd.IsKubeletRunning) with
         {
             Description = $"Install the manifest that the topology describes on {member}.",
-            IsPossible = isHealthy && host.Etcd.IsKubeletRunning && advice.Commands.InstallManifest(member).IsPossible,
         };
 
         // An unhealthy member whose data is unavailable already has its own finding.

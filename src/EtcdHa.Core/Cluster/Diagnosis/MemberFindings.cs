@@ -146,7 +146,7 @@ internal static class MemberFindings
     // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
     private static Proposal[] WithoutLock(StatusFacts facts, EtcdMember member)
         => facts.CanChange(member) || facts.View.Find(member)?.Id is not { } id
-            || facts.Unreachable.Any(m => facts.View.Find(m) is { } entry && ClusterView.IsHealthy(entry)) ? [] :
+            || facts.Unreachable.Any(facts.IsHealthy) ? [] :
         [
             Proposals.Manual(
                 $"Run 'etcdctl member remove {id}' on a healthy member, and then run Get-EtcdCluster again. EtcdHa cannot remove "

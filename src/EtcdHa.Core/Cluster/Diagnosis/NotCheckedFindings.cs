@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -39,7 +38,7 @@ internal static class NotCheckedFindings
         }
 
         foreach (EtcdDataComparison row in facts.Comparison.Where(r => r is { State: EtcdDataState.Unknown, Member: not null }
-            && facts.View.Find(r.Member) is { } entry && ClusterView.IsHealthy(entry)))
+            && facts.IsHealthy(r.Member)))
         {
             yield return advice.Finding(
                 CheckFailed, NotChecked, row.Name, $"the data was not compared with the other members: {row.Reason}",

@@ -30,6 +30,9 @@ internal sealed class Proposals(StatusFacts facts)
 
     public static Proposal Manual(string description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
 
+    /// <summary>Adds a precondition to a proposal.</summary>
+    public static Proposal Require(Proposal proposal, bool holds) => proposal with { IsPossible = proposal.IsPossible && holds };
+
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
@@ -154,8 +157,6 @@ internal sealed class Proposals(StatusFacts facts)
     /// </summary>
     public bool AreOthersHealthy(EtcdMember member)
         => facts.Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
-
-    private static Proposal Require(Proposal proposal, bool holds) => proposal with { IsPossible = proposal.IsPossible && holds };
 
     private bool CanJoin(EtcdMember before, EtcdMember after)
         => (AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true })

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 
@@ -29,10 +28,9 @@ internal static class RestoreAdvice
     private static Proposal? Prerequisite(Advice advice)
     {
         StatusFacts facts = advice.Facts;
-        EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
-        int all = facts.Topology.Members.Count;
-        if (!QuorumRule.IsMajority(all - lost.Length, all))
+        if (!advice.Commands.CanLock)
         {
+            EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
             return Proposals.Manual(
                 $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
@@ -49,7 +47,7 @@ internal static class RestoreAdvice
         return blocking.Length == 0 ? null
             : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.TrustsStagedCa(blocking[^1]) == true
                 && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
-            : advice.Commands.Uninstall([.. blocking.SkipLast(all / 2).Select(h => h.Member)]);
+            : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.

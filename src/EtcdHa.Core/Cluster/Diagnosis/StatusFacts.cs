@@ -140,6 +140,9 @@ internal sealed record StatusFacts
 
     public HostDetails DetailsOf(EtcdMember member) => Details.GetValueOrDefault(member.Name) ?? new();
 
+    /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
+    public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
+
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && Cluster.RoleOf(host) == HostRole.Foreign;
 
     /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>

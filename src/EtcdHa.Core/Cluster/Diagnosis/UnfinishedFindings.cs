@@ -100,10 +100,7 @@ internal static partial class UnfinishedFindings
 
     // An upgrade and a CA rotation restart every member. They need a healthy cluster without alarms.
     private static Proposal Rolling(Advice advice, string description, string cmdlet, ClusterOperation operation)
-    {
-        Proposal rolling = advice.Commands.OnHealthyCluster(description, cmdlet, operation);
-        return rolling with { IsPossible = rolling.IsPossible && !advice.Facts.View.Alarms.Any() };
-    }
+        => Proposals.Require(advice.Commands.OnHealthyCluster(description, cmdlet, operation), !advice.Facts.View.Alarms.Any());
 
     private static Proposal? FinishMemberChange(Advice advice, Match command)
     {

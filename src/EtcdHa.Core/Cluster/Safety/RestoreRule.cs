@@ -25,7 +25,8 @@ internal static class RestoreRule
         return hosts.Where(host => CanStart(dataOf(host))).GroupBy(host => dataOf(host).Ids!.Value.ClusterId)
             .FirstOrDefault(group => QuorumRule.IsMajority(group.Count(), topology.Members.Count))?.ToArray() ?? [];
 
-        bool CanStart(StoredData data) => data.Ids is { } ids && (data.Restore is not { } restore || (restore.HasStarted && data.IsInstalled)
+        bool CanStart(StoredData data) => data.Ids is { } ids
+            && (data.Restore is not { } restore || (restore.HasStarted && data.IsInstalled)
             || ids.ClusterId != EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null }));
     }
 

@@ -24,12 +24,12 @@ internal sealed class EtcdCommandLine
     /// <summary>Whether these settings turn on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => IsOn(this[ForceNewCluster]);
 
-    /// <summary>
-    /// Checks whether a command line turns on <c>--force-new-cluster</c>. A Boolean flag takes a value only after an equals sign.
-    /// </summary>
     /// <summary>Returns the value of a Boolean flag; null if the flag is not set.</summary>
     public bool? Switch(string name) => this[name] is { } value ? IsOn(value) : null;
 
+    /// <summary>
+    /// Checks whether a command line turns on <c>--force-new-cluster</c>. A Boolean flag takes a value only after an equals sign.
+    /// </summary>
     public static bool ForcesNewClusterIn(IEnumerable<string> arguments)
         => IsOn(arguments.SelectMany(word => Flags([word])).LastOrDefault(flag => flag.Name == ForceNewCluster).Value);
 

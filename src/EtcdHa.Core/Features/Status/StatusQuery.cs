@@ -157,7 +157,7 @@ internal sealed class StatusQuery : IAsyncDisposable
     private async Task<bool> ExplainAsync(StatusFacts facts, InspectedHost host, CancellationToken cancellationToken)
     {
         EtcdMember member = host.Member;
-        if (facts.View.Find(member) is { } entry && ClusterView.IsHealthy(entry))
+        if (facts.IsHealthy(member))
         {
             return false;
         }
