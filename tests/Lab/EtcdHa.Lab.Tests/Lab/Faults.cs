@@ -10,6 +10,16 @@ internal static class Faults
         return new PlantedFault(() => Cable(host, "up"));
     }
 
+    /// <summary>Connections from this machine to the host fail immediately with "No route to host", instead of after a timeout.</summary>
+    public static IDisposable WithoutRoute(LabHost host)
+    {
+        Route("add");
+        return new PlantedFault(() => Route("delete"));
+
+        void Route(string verb)
+            => LocalProgram.Run("ip", ["route", verb, "unreachable", host.Address], null, TimeSpan.FromSeconds(10)).RequireSuccess();
+    }
+
     /// <summary>sshd is closed to this machine, and etcd is not.</summary>
     public static IDisposable WithoutSsh(LabHost host) => Firewall.Refuse($"ip daddr {host.Address} tcp dport 22");
 

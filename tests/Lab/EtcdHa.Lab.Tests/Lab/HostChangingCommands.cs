@@ -45,6 +45,16 @@ internal static class HostChangingCommands
         ["Update-EtcdExternalConfig"] = "T | Update-EtcdExternalConfig",
     };
 
+    /// <summary>The names of the module's cmdlets that change a host, sorted.</summary>
+    public static IEnumerable<string> Names()
+    {
+        using var session = new LabSession();
+        return session.Run("""
+            Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
+                ForEach-Object Name
+            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Order();
+    }
+
     /// <summary>Saves the plan and the snapshot that some rows need, while the cluster is healthy.</summary>
     public static void Prepare(OperatorFolder folder) => folder.Succeed("""
         $changed = T
@@ -64,11 +74,7 @@ internal static class HostChangingCommands
     public static void Run(
         OperatorFolder folder, string member, IReadOnlyList<LabHost> watched, string refusal, Dictionary<string, string> exceptions)
     {
-        IEnumerable<string> changing = folder.Succeed("""
-            Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
-                ForEach-Object Name
-            """).As<string>();
-        Assert.Equal(changing.Except(WorkstationOnly).Order(), Scripts.Keys.Select(key => key.Split(' ')[0]).Distinct().Order());
+        Assert.Equal(Names(), Scripts.Keys.Select(key => key.Split(' ')[0]).Distinct().Order());
         Assert.Empty(exceptions.Keys.Except(Scripts.Keys));
 
         string[] before = [.. watched.Select(State)];

@@ -21,8 +21,8 @@ internal static class MemberData
     /// <summary>The data disks fail at the same time. The manifests stay, so each kubelet keeps starting etcd.</summary>
     public static void LoseData(params LabHost[] hosts)
     {
-        Parallel.ForEach(hosts, host => host.Root("pkill -STOP -x etcd"));
-        Parallel.ForEach(hosts, host => host.Root("rm -rf /var/lib/etcd/member; kill -9 $(pgrep -x etcd)"));
+        Parallel.ForEach(hosts, host => host.Root("pkill -STOP -x etcd || :"));
+        Parallel.ForEach(hosts, host => host.Root("rm -rf /var/lib/etcd/member; pkill -KILL -x etcd || :"));
     }
 
     /// <summary>The system disks are installed again: no manifest and no certificates. The data stays.</summary>

@@ -20,6 +20,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
 
     private readonly Uri _address = new($"https://{(host.Address.Contains(':', StringComparison.Ordinal) ? $"[{host.Address}]" : host.Address)}:2379");
     private HttpClient? _client;
+    private byte[] _response = [];
 
     public LabHost Host => host;
 
@@ -42,6 +43,27 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
     /// <returns>Why it could not; null when it did.</returns>
     public async Task<string?> WriteAsync(int value, TimeSpan deadline, CancellationToken cancellation)
         => await CallAsync("Put", [.. Field(1, Key), .. Field(2, value.ToString(CultureInfo.InvariantCulture))], deadline, cancellation).ConfigureAwait(false);
+
+    /// <summary>Writes a key with an empty value.</summary>
+    /// <returns>The error, or else the cluster ID and the revision with which etcd acknowledged the write.</returns>
+    public async Task<(string? Error, ulong ClusterId, long Revision)> PutAsync(
+        string key, TimeSpan deadline, CancellationToken cancellation)
+    {
+        if (await CallAsync("Put", Field(1, key), deadline, cancellation).ConfigureAwait(false) is { } error)
+        {
+            return (error, 0, 0);
+        }
+
+        // After the frame's five bytes comes the ResponseHeader: its tag, its length, and then only variable-length integers.
+        using var header = new BinaryReader(new MemoryStream(_response, 7, _response[6]));
+        Dictionary<int, long> fields = [];
+        while (header.BaseStream.Position < header.BaseStream.Length)
+        {
+            fields[header.ReadByte() >> 3] = header.Read7BitEncodedInt64();
+        }
+
+        return (null, (ulong)fields[1], fields[3]);
+    }
 
     /// <summary>Deletes the key.</summary>
     /// <returns>Why it could not; null when it did.</returns>
@@ -72,9 +94,11 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
                 Headers = { TE = { new TransferCodingWithQualityHeaderValue("trailers") } },
             };
             using HttpResponseMessage response = await _client.SendAsync(request, cancellation).ConfigureAwait(false);
+            _response = await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
             return Status(response);
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or CryptographicException or IOException)
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or CryptographicException or IOException
+            or ArgumentException)
         {
             // The next call connects anew: what hangs in this connection would hang on after the fault is over.
             _client?.Dispose();

@@ -1,0 +1,60 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>Reads the module's status and recommendations, as an operator would.</summary>
+internal sealed class Advice(Workstation workstation)
+{
+    /// <summary>The first command of Get-EtcdRecoveryOption; null if there is none.</summary>
+    public string? RecoveryOption() => Query($"(T | Get-EtcdRecoveryOption -BackupPath '{workstation.Backups}').Command")
+        .FirstOrDefault(command => command.Length > 0);
+
+    /// <summary>Whether Get-EtcdCluster reports Ok.</summary>
+    public bool IsOk() => Query("$status = Get-EtcdCluster ./etcd.yaml -Timeout 2; if ($null -ne $status.Findings) { \"$($status.State)\" }") is ["Ok"];
+
+    /// <summary>The actions of all findings of Get-EtcdCluster, in order. A finding without actions has one entry without a command.</summary>
+    public IReadOnlyList<AdvisedAction> Actions() =>
+    [
+        .. Query($$"""
+            foreach ($finding in (Get-EtcdCluster ./etcd.yaml -BackupPath '{{workstation.Backups}}').Findings) {
+                foreach ($action in $finding.Actions.Count ? $finding.Actions : @($null)) {
+                    $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command, $finding.Evidence -join "`t"
+                }
+            }
+            """).Select(line => line.Split('\t', 6)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[5])),
+    ];
+
+    public bool HasFindings() => Query("\"$($null -ne (Get-EtcdCluster ./etcd.yaml -Timeout 1).Findings)\"") is ["True"];
+
+    private string[] Query(string script)
+    {
+        EtcdHa.Tests.Engine.ScriptResult result = workstation.Folder.Run(script);
+        foreach (System.Management.Automation.ErrorRecord? error in result.Errors.Append(result.Terminating?.ErrorRecord))
+        {
+            ViolationException.ThrowIf(error is { Exception: not EtcdHaException }, "typed errors", $"{script}: {error?.Exception}");
+        }
+
+        return [.. result.Output.Select(line => line?.ToString() ?? "")];
+    }
+}
+
+internal sealed record AdvisedAction(string Finding, string Severity, string Member, string Condition, string Command, string Evidence)
+{
+    public bool IsProblem => Severity is "Warning" or "Critical";
+
+    /// <summary>Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.</summary>
+    public bool Holds(TopologyFile topology, Observation now, LabHost? gone)
+    {
+        LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
+        return Condition switch
+        {
+            "None" => true,
+            "HostIsGone" => hosts.Contains(gone),
+            "HostCanReturn" => !hosts.Contains(gone),
+            "NotInstalled" => now.Acknowledged.Count == 0,
+            _ => false,
+        };
+    }
+
+    public override string ToString() => $"{Severity} {Finding} {Member} [{Condition}] {Command} ({Evidence})";
+}

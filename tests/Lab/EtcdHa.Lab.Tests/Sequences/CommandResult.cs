@@ -1,0 +1,24 @@
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>The lines of all streams of a command. An error is a line of the form <c>ERROR Refused HostLocked message</c>.</summary>
+internal sealed record CommandResult(IReadOnlyList<string> Lines, bool IsKilled)
+{
+    public const string ErrorPrefix = "ERROR ";
+
+    /// <summary>The result of a step that does not apply to the current state.</summary>
+    public static CommandResult Skipped { get; } = new([], false);
+
+    public IEnumerable<string> ErrorIds => Errors.SelectMany(words => words[2].Split(',')).Distinct();
+
+    public bool IsSuccess => !IsKilled && !Errors.Any() && Lines.Count > 0;
+
+    /// <summary>Whether the command reported that it changed nothing because of an error.</summary>
+    public bool IsRefused => !IsKilled && Errors.Any() && Errors.All(words => words[1] == "Refused");
+
+    private IEnumerable<string[]> Errors
+        => Lines.Where(line => line.StartsWith(ErrorPrefix, StringComparison.Ordinal)).Select(line => line.Split(' ', 4));
+
+    public override string ToString() => IsKilled ? $"killed in {Lines.Last(line => line.StartsWith('[')).Split(':')[0]}"
+        : Errors.Any() ? $"{(IsRefused ? "refused" : "failed")} {string.Join(',', ErrorIds)}"
+        : IsSuccess ? "ok" : "skipped";
+}

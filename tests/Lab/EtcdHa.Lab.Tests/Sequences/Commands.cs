@@ -1,0 +1,120 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>The steps that run a cmdlet. A test fails if a cmdlet that changes hosts is missing here.</summary>
+internal static class Commands
+{
+    public const string OldVersion = "3.5.16";
+    public const string NewVersion = "3.5.30";
+    public const string ControlPlaneDirectory = "/srv/control-plane";
+
+    /// <summary>The placeholder for a free host, as in the module's advice.</summary>
+    public const string NewHost = "<new host>";
+
+    /// <summary>The lab's last host, which may also run a member.</summary>
+    public static readonly LabHost ControlPlane = new("infra4", "10.0.0.10");
+
+    public static readonly IReadOnlyList<Command> All =
+    [
+        new("install", 3, 5, c => "T | Install-EtcdCluster" + c.MemberOption, TargetsRun),
+        new("change-flag", 2, 5, c => $"{SetFlag(c)}; T | Install-EtcdCluster{c.MemberOption}", HasFlag),
+        new("plan", 1, 5, c => $"{SetFlag(c)}; T | Get-EtcdPlan{c.MemberOption} | Invoke-EtcdPlan", HasFlag),
+        new("disable-bootstrap", 1, 5, c => "T | Install-EtcdCluster -DisableBootstrap" + c.MemberOption,
+            (c, after) => c.AllTargets(after, host => host.Manifest.Contains("state=existing", StringComparison.Ordinal))),
+        new("image", 1, 1, c => "T | Install-EtcdImage" + c.MemberOption, NothingToObserve),
+        new("kubelet", 1, 1, c => "T | Install-EtcdKubeletService" + c.MemberOption,
+            (c, after) => c.AllTargets(after, host => host.HasKubeletDropIn)),
+        new("copy-files", 2, 1, c => "T | Copy-EtcdMemberFiles" + c.MemberOption,
+            (c, after) => c.AllTargets(after, host => host.CertificateName is not null)),
+        new("static-pod", 2, 1, c => "T | Install-EtcdStaticPod" + c.MemberOption,
+            (c, after) => c.AllTargets(after, host => host.Manifest.Length > 0)),
+
+        new("stop", 3, 1, c => $"T | Stop-EtcdMember -Member {c.Member.Name}", (c, after) => IsStopped(after[c.Member.Host])),
+        new("start", 2, 1, c => "T | Start-EtcdMember" + c.MemberOption, TargetsRun),
+        new("restart", 2, 1, c => "T | Restart-EtcdMember" + c.MemberOption,
+            (c, after) => TargetsRun(c, after) && c.AllTargets(after, host => host.Process != c.Before[host.Host].Process)),
+        new("move-leader", 2, 1, c => $"T | Move-EtcdLeader -To {c.Member.Name}",
+            (c, after) => after[c.Member.Host].Status?.IsLeader == true),
+        new("defragment", 1, 1, c => $"T | Optimize-EtcdDatabase{c.MemberOption} -MinimumFree 0 -MinimumFreePercent 0 -Pause 0",
+            NothingToObserve),
+        new("defragment-offline", 1, 1,
+            c => $"T | Optimize-EtcdDatabase -Member {c.Member.Name} -Offline -MinimumFree 0 -MinimumFreePercent 0 -Pause 0",
+            NothingToObserve),
+        new("clear-alarm", 1, 2, _ => "T | Clear-EtcdAlarm -Recover", (_, after) => after.Serving.All(host => !host.Status!.HasAlarm)),
+        new("unlock", 1, 1, c => "T | Unlock-EtcdHost" + c.MemberOption, NothingToObserve),
+
+        // One host stays free, so that a member can always be replaced.
+        new("add", 3, 7, c => c.FreeHosts.Count < 2 ? null : $"T | Add-EtcdMember added{c.Number}={NewHost}",
+            (c, after) => IsHealthyVoter(after, $"added{c.Number}")),
+        new("remove", 2, 4, c => $"T | Remove-EtcdMember -Member {c.Member.Name}", (c, after) => after.Listed(c.Member.Host) is null),
+        new("repair", 1, 11, c => $"T | Repair-EtcdMember -Member {c.Member.Name}", IsReplaced),
+        new("replace", 1, 12, c => $"T | Repair-EtcdMember -Member {c.Member.Name} -Address {NewHost}",
+            (c, after) => IsReplaced(c, after) && after.Listed(c.Member.Host) is null),
+        new("rename", 2, 5, c => $"T | Set-EtcdMember -Member {c.Member.Name} -NewName renamed{c.Number}",
+            (c, after) => IsHealthyVoter(after, $"renamed{c.Number}")),
+        new("uninstall-member", 1, 2, c => $"T | Uninstall-EtcdMember -Member {c.Member.Name}",
+            (c, after) => IsUninstalled(after[c.Member.Host])),
+        new("uninstall-cluster", 1, 2, _ => "T | Uninstall-EtcdCluster", (c, after) => c.AllMembers(after, IsUninstalled)),
+
+        new("renew", 4, 3, c => "T | Update-EtcdCertificate" + c.MemberOption, (c, after) => c.AllTargets(
+            after, host => !host.HasExpiredCertificate && host.Pem("server.crt") != c.Before[host.Host].Pem("server.crt"))),
+        new("rotate-ca", 1, 5, _ => "T | Update-EtcdCertificateAuthority", (c, after) => c.AllMembers(
+            after, host => host.Data is not null && host.Pem("ca.crt").Split("BEGIN").Length == 2
+                && host.Pem("ca.crt") != c.Before[host.Host].Pem("ca.crt"))),
+        new("upgrade", 2, 5, _ => $"T | Update-EtcdCluster -EtcdVersion {NewVersion}",
+            (c, after) => c.AllMembers(after, host => host.Status?.Version == NewVersion)),
+        new("undo-upgrade", 1, 3, _ => "T | Update-EtcdCluster -Undo", (c, after) => c.AllMembers(after, host => host.Data is not null)),
+
+        new("backup", 2, 1, c => $"T | Backup-EtcdCluster '{c.Backups}'", NothingToObserve),
+        new("boot-snapshot", 1, 2, c => $"Test-EtcdSnapshot '{c.Snapshot}' -Topology (T) -Boot -Member {c.Member.Name}", NothingToObserve),
+        new("schedule", 2, 2, _ => "T | Register-EtcdBackupSchedule -Interval 24h",
+            (c, after) => c.AllMembers(after, host => host.HasBackupTimer)),
+        new("unschedule", 1, 2, _ => "T | Unregister-EtcdBackupSchedule", (c, after) => c.AllMembers(after, host => !host.HasBackupTimer)),
+        new("restore-member", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} {c.RestoreOptions}", IsRestored),
+        new("restore-snapshot", 1, 9, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' {c.RestoreOptions}",
+            (c, after) => IsRestored(c, after) && HasNoWritesAfterSnapshot(c, after)),
+
+        new("client-files", 1, 2,
+            c => c.Before[ControlPlane].IsReachable
+                ? $"T | Copy-EtcdClientFiles ubuntu@{ControlPlane.Address} -CertificatesDirectory {ControlPlaneDirectory}" : null,
+            (_, after) => after[ControlPlane].HasClientFiles),
+        new("external-config", 1, 2, _ => "T | Update-EtcdExternalConfig", NothingToObserve),
+        new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh", NothingToObserve),
+    ];
+
+    public static Command? Find(string name) => All.FirstOrDefault(command => command.Name == name);
+
+    private static string SetFlag(Call call) => $"$t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('max-wals={call.Number + 10}'); "
+        + "$t | Export-EtcdTopology ./etcd.yaml -Force";
+
+    private static bool HasFlag(Call call, Observation after)
+        => call.AllTargets(after, host => host.Process.Contains($"--max-wals={call.Number + 10}", StringComparison.Ordinal));
+
+    private static bool NothingToObserve(Call call, Observation after) => true;
+
+    // Without a quorum, a member can run but cannot answer.
+    private static bool TargetsRun(Call call, Observation after)
+        => call.AllTargets(after, host => after.HasQuorum ? host.Data is not null : host.Process.Length > 0);
+
+    private static bool IsStopped(HostFacts host) => host is { IsReachable: true, Process: "", Manifest: "" };
+
+    private static bool IsUninstalled(HostFacts host) => IsStopped(host) && !host.HasData;
+
+    private static bool IsHealthyVoter(Observation after, string name)
+        => after.MemberList.Any(member => member.Name == name && !member.IsLearner && after[member.Host].Data is not null);
+
+    // A resumed repair finds the new member in the list already, so the ID must change only if the member was a voter that did not answer.
+    private static bool IsReplaced(Call call, Observation after) => IsHealthyVoter(after, call.Member.Name)
+        && (call.Before.Listed(call.Member.Host) is not { IsLearner: false } old || call.Before[old.Host].Data is not null
+            || after.MemberList.All(member => member.Id != old.Id));
+
+    private static bool IsRestored(Call call, Observation after)
+        => call.Topology.Members.Except(call.Unreachable).All(member => IsHealthyVoter(after, member.Name));
+
+    private static bool HasNoWritesAfterSnapshot(Call call, Observation after)
+    {
+        long revision = Observer.RevisionOfSnapshot(call.Snapshot);
+        return after.Serving.All(host => !call.Before.Acknowledged.Any(w => w.Revision > revision && host.Data!.Keys.ContainsKey(w.Key)));
+    }
+}

@@ -1,0 +1,81 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>The state of one host and its etcd. For an unreachable host, the facts about its files are those that were last seen.</summary>
+internal sealed record HostFacts(LabHost Host)
+{
+    public bool IsReachable { get; init; }
+
+    public MemberStatus? Status { get; init; }
+
+    /// <summary>Null if the member does not answer a linearizable read.</summary>
+    public ServedData? Data { get; init; }
+
+    /// <summary>The process ID and command line of etcd; empty if etcd does not run.</summary>
+    public string Process => Value("process");
+
+    /// <summary>The manifest's flags that start with --initial-cluster; empty if there is no manifest.</summary>
+    public string Manifest => Value("manifest");
+
+    public bool HasData => Value("wal").Length > 0;
+
+    public bool HasBackupTimer => Value("timer").Length > 0;
+
+    public bool HasKubeletDropIn => Value("drop-in").Length > 0;
+
+    public bool HasClientFiles => Value("client").Length > 0;
+
+    public bool IsDiskFull => Value("free-blocks") == "0";
+
+    /// <summary>The files that contain a CA key.</summary>
+    public string CaKeyFiles => Value("ca-key");
+
+    /// <summary>The member that the host's certificates were issued for.</summary>
+    public string? CertificateName => Certificate("server.crt", c => c.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
+
+    public bool HasExpiredCertificate => Certificate("server.crt", IsExpired) || Certificate("peer.crt", IsExpired);
+
+    private Dictionary<string, string> Values { get; init; } = [];
+
+    /// <summary>Reads the facts over SSH.</summary>
+    public static HostFacts Read(LabHost host, IEnumerable<string> caKeyLines) => new(host)
+    {
+        IsReachable = true,
+        Values = host.Root($$"""
+            exec 2>/dev/null
+            echo process $(pgrep -ax etcd)
+            echo manifest $(grep -e --initial-cluster {{MemberData.Manifest}})
+            echo free-blocks $(stat -f -c %a /var/lib/etcd)
+            echo ca-key $(grep -rlF -D skip {{string.Concat(caKeyLines.Select(line => $"-e '{line}' "))}} \
+                /etc/kubernetes* /home /root /srv /tmp /var/tmp /var/lib/etcdha /run/etcdha)
+            exists() { [ ! -e "$2" ] || echo "$1 $2"; }
+            exists wal /var/lib/etcd/member/wal/*.wal
+            exists timer /etc/systemd/system/etcdha-backup.timer
+            exists drop-in /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf
+            exists client {{Commands.ControlPlaneDirectory}}/apiserver-etcd-client.crt
+            for file in ca.crt server.crt peer.crt healthcheck-client.crt healthcheck-client.key; do
+                echo $file $(base64 -w0 /etc/kubernetes/pki/etcd/$file)
+            done
+            """).Split('\n').Select(line => line.Split(' ', 2)).ToDictionary(words => words[0], words => words.ElementAtOrDefault(1) ?? ""),
+    };
+
+    /// <summary>The content of a file in the host's pki/etcd directory; empty if the file does not exist.</summary>
+    public string Pem(string file) => Encoding.ASCII.GetString(Convert.FromBase64String(Value(file)));
+
+    public override string ToString() => !IsReachable ? $"{Host}: unreachable"
+        : $"{Host}: process={Process.Split(' ')[0]} manifest={Manifest.Split("state=").Last().Split(' ')[0]} data={HasData} "
+            + $"cluster={Status?.ClusterId:x} revision={Data?.Revision} keys={Data?.Keys.Count} expired={HasExpiredCertificate}";
+
+    private static bool IsExpired(X509Certificate2 certificate) => certificate.NotAfter.ToUniversalTime() < DateTime.UtcNow;
+
+    private string Value(string name) => Values.GetValueOrDefault(name, "");
+
+    private T? Certificate<T>(string file, Func<X509Certificate2, T> read)
+    {
+        using X509Certificate2? certificate = Pem(file) is { Length: > 0 } pem ? X509Certificate2.CreateFromPem(pem) : null;
+        return certificate is null ? default : read(certificate);
+    }
+}

@@ -1,0 +1,45 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>What the observer saw at one moment.</summary>
+/// <param name="Hosts">Every host except that of the second cluster.</param>
+/// <param name="MemberList">etcd's member list. Without a quorum, the last list that was seen.</param>
+/// <param name="Acknowledged">The writes that were acknowledged before the observation started.</param>
+internal sealed record Observation(
+    IReadOnlyDictionary<LabHost, HostFacts> Hosts, IReadOnlyList<ListedMember> MemberList, IReadOnlyList<Write> Acknowledged)
+{
+    public IEnumerable<HostFacts> Serving => Hosts.Values.Where(host => host.Data is not null);
+
+    public bool HasQuorum => Serving.Any();
+
+    public LabHost[] Voters => [.. MemberList.Where(member => !member.IsLearner).Select(member => member.Host)];
+
+    public HostFacts this[LabHost host] => Hosts.GetValueOrDefault(host) ?? new(host);
+
+    public ListedMember? Listed(LabHost host) => MemberList.FirstOrDefault(member => member.Host == host);
+
+    /// <summary>The first reason why the cluster is not healthy; null if it is healthy.</summary>
+    public string? Problem(TopologyFile topology) =>
+        !HasQuorum ? "no member answers a linearizable read"
+        : !MemberList.Select(m => new Member(m.Name, m.Host)).ToHashSet().SetEquals(topology.Members)
+            ? "etcd's member list differs from the topology"
+        : MemberList.Select(member => member.IsLearner ? $"{member.Name} is a learner"
+            : this[member.Host].Data is null ? $"{member.Name} does not answer a linearizable read"
+            : this[member.Host].HasExpiredCertificate ? $"{member.Name} has an expired certificate"
+            : this[member.Host].IsDiskFull ? $"{member.Name} has a full disk"
+            : this[member.Host].Status!.HasAlarm ? $"{member.Name} reports an alarm"
+            : null).FirstOrDefault(problem => problem is not null);
+
+    public override string ToString() => string.Join('\n', [$"members: {string.Join(", ", MemberList)}", .. Hosts.Values.Select(h => $"{h}")]);
+}
+
+internal sealed record ListedMember(ulong Id, string Name, LabHost Host, bool IsLearner)
+{
+    public override string ToString() => $"{Name} on {Host} ({Id:x}{(IsLearner ? ", learner" : "")})";
+}
+
+internal sealed record MemberStatus(ulong ClusterId, string Version, bool HasLeader, bool IsLeader, bool HasAlarm);
+
+/// <summary>The answer to a linearizable read of the clients' keys: the current revision, and the revision of each key.</summary>
+internal sealed record ServedData(ulong ClusterId, long Revision, IReadOnlyDictionary<string, long> Keys);

@@ -1,0 +1,84 @@
+using FsCheck;
+using FsCheck.Fluent;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>Generates scripts as a series of episodes. Independent random steps would rarely aim a command at the members that a fault
+/// has just hit. An episode therefore chooses its victims once, and its faults and commands refer to them.</summary>
+internal static class ScriptGenerator
+{
+    /// <summary>Scripts with the given number of steps. The last step is always <see cref="Step.Recover"/>.</summary>
+    public static Gen<Script> Scripts(int steps) =>
+        from size in Weighted((8, 3), (1, 5), (1, 1))
+        from version in Gen.Elements(Commands.OldVersion, Commands.NewVersion)
+        from hasCaKeyHost in Gen.Elements(true, false)
+        from episodes in Episode(size).ListOf(steps)
+        select new Script(size, version, hasCaKeyHost, [.. episodes.SelectMany(e => e).Take(steps - 1), new(Step.Recover)]);
+
+    private static Gen<Step[]> Episode(int size) =>
+        from order in Gen.Shuffle(Enumerable.Range(0, size).ToArray())
+        from minority in Gen.Choose(1, Math.Max(1, size / 2))
+        from majority in Weighted((6, size / 2 + 1), (1, size))
+        from episode in Gen.Frequency(
+            (3, Operate(AnyCommand(order))),
+            (4, MinorityFails(order[..minority], order)),
+            (4, MajorityFails(order[..majority], order)))
+        select episode;
+
+    private static Gen<Step[]> MinorityFails(int[] victims, int[] order) => Concat(
+        One(On(victims, (3, "cut"), (2, "wipe"), (2, "reinstall"), (1, "reinstall-system"), (1, "isolate"), (2, "split"),
+            (2, "fill-disk"), (2, "expire"), (4, "reuse"), (1, "stop"))),
+        OneOrTwo(Operate(Gen.Frequency(
+            (4, On(victims, (2, "repair"), (3, "replace"), (1, "remove"), (1, Step.Advice))),
+            (3, On(victims, (2, "stop"), (2, "uninstall-member"), (1, "restart"), (1, "start"), (1, "install"))),
+            (1, On(order[^1..], (1, "stop"), (1, "restart"), (1, "remove"), (1, "cut"))),
+            (2, AnyCommand(order))))),
+        Sometimes(30, Concat(
+            One(On(victims, (1, Step.EndFaults), (1, "reuse-old-host"))),
+            One(On(victims, (1, "stop"), (1, "uninstall-member"), (1, "install"), (1, "repair")).Select(s => s with { Stale = 1 })))),
+        Sometimes(70, One(Gen.Constant(new Step(Step.Recover)))));
+
+    private static Gen<Step[]> MajorityFails(int[] victims, int[] order) =>
+        from fault in On(victims, (6, "wipe"), (6, "reinstall"), (1, "reinstall-system"), (1, "cut"), (1, "split"), (1, "expire"),
+            (1, "fill-disk"))
+        from episode in Concat(
+            Sometimes(fault.Name == "wipe" ? 20 : 60, One(On(order[^1..], (3, "stop"), (2, "cut"), (1, "split"), (1, "backup")))),
+            One(Gen.Constant(fault)),
+            OneOrTwo(Operate(Gen.Frequency(
+                (4, On(victims, (6, "install"), (1, "static-pod"), (1, "start"), (1, "repair"))),
+                (4, On(order[^1..], (3, "restore-member"), (3, Step.Advice), (1, "restore-snapshot"), (1, "restart"))),
+                (1, AnyCommand(order))))),
+            Sometimes(85, One(Gen.Constant(new Step(Step.Recover)))))
+        select episode;
+
+    private static Gen<Step> AnyCommand(int[] order) =>
+        from name in Weighted([.. Commands.All.Select(command => (command.Weight, command.Name))])
+        from count in Weighted((4, 1), (1, 2), (2, 0))
+        select new Step(name, [.. order.Take(count)]);
+
+    // The operator may use a stale workstation, and may be killed. After a kill, the operator often runs the command again.
+    private static Gen<Step[]> Operate(Gen<Step> commands) =>
+        from step in commands
+        from stale in Weighted((15, 0), (4, 1), (1, 3))
+        from phase in Gen.Choose(1, Commands.Find(step.Name)?.Phases ?? 8)
+        from lines in Gen.Elements(0, 0, 1, 2, 3, 5, 8, 13)
+        from kill in Weighted<KillPoint?>((7, null), (3, new(phase, lines)))
+        from again in Sometimes(kill is null ? 0 : 35, One(Gen.Constant(new Step(Step.Again))))
+        select InjectedFaults.Names.Contains(step.Name) ? [step] : (Step[])[step with { Stale = stale, Kill = kill }, .. again];
+
+    private static Gen<Step> On(int[] members, params (int Weight, string Name)[] names)
+        => Weighted(names).Select(name => new Step(name, members));
+
+    private static Gen<T> Weighted<T>(params (int Weight, T Value)[] values)
+        => Gen.Frequency(values.Select(value => (value.Weight, Gen.Constant(value.Value))));
+
+    private static Gen<Step[]> One(Gen<Step> step) => step.Select(s => new[] { s });
+
+    private static Gen<Step[]> OneOrTwo(Gen<Step[]> steps) => Concat(steps, Sometimes(60, steps));
+
+    private static Gen<Step[]> Sometimes(int percent, Gen<Step[]> steps)
+        => Gen.Choose(1, 100).SelectMany(roll => roll <= percent ? steps : Gen.Constant<Step[]>([]));
+
+    private static Gen<Step[]> Concat(params Gen<Step[]>[] parts)
+        => parts.Aggregate((first, second) => first.SelectMany(_ => second, (a, b) => (Step[])[.. a, .. b]));
+}

@@ -1,0 +1,63 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+using FsCheck.Fluent;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>Tests of the generator and the script format. They need no hosts.</summary>
+public sealed partial class ScriptTests
+{
+    [Fact]
+    public void Every_cmdlet_that_changes_a_host_has_a_step()
+    {
+        LabHost host = Commands.ControlPlane;
+        var seen = new Observation(new Dictionary<LabHost, HostFacts> { [host] = new(host) { IsReachable = true } }, [], []);
+        var call = new Call(new("any"), 1, new([new("member", host)], null, false), seen, [host, host], "backups", "snapshot.db");
+
+        Assert.Empty(HostChangingCommands.Names().Except(Commands.All.SelectMany(c => Cmdlet().Matches(c.Text(call)!)).Select(m => m.Value)));
+    }
+
+    [Fact]
+    public void The_generator_uses_every_step_and_no_other()
+    {
+        string[] all = [.. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again, Step.EndFaults, Step.Recover];
+
+        Assert.Equal(all.Order(), Generate(1, steps: 5000).Steps.Select(step => step.Name).Distinct().Order());
+    }
+
+    [Fact]
+    public void A_seed_determines_its_script_and_the_printed_script_can_be_read_again()
+    {
+        string text = Generate(1, steps: 100).ToString();
+
+        Assert.Equal(text, Generate(1, steps: 100).ToString());
+        Assert.NotEqual(text, Generate(2, steps: 100).ToString());
+        Assert.Equal(text, Script.Parse(text).ToString());
+    }
+
+    [Fact]
+    public void Shrinking_leaves_only_the_steps_that_cause_the_failure()
+    {
+        Script script = Script.Parse("cluster 3 3.5.30 ca-key; renew; stop 0 stale=1; backup; cut 1; add kill=2.0; install 1,2 kill=3.1");
+        Script? simplest = null;
+
+        Assert.ThrowsAny<Exception>(() => SequenceCheck.ForSeed(1, Arb.From(Gen.Constant(script), s => s.Shrink()), candidate =>
+        {
+            bool fails = candidate.Steps.Any(step => step.Name == "stop");
+            simplest = fails ? candidate : simplest;
+            return !fails;
+        }));
+
+        Assert.Equal("cluster 3 3.5.30 ca-key; stop 0; install 1,2", simplest?.ToString());
+    }
+
+    private static Script Generate(ulong seed, int steps)
+    {
+        Script? generated = null;
+        SequenceCheck.ForSeed(seed, Arb.From(ScriptGenerator.Scripts(steps)), script => (generated = script) is not null);
+        return generated!;
+    }
+
+    [GeneratedRegex(@"\w+-Etcd\w+", RegexOptions.None, 1000)]
+    private static partial Regex Cmdlet();
+}

@@ -1,0 +1,278 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>Builds the cluster of a script, runs steps on it, and checks the rules after each step.</summary>
+internal sealed partial class SequenceRun : IDisposable
+{
+    private const int MaxAdvisedCommands = 5;
+
+    // How long the observer waits for a state that a rule requires. A longer time only delays the report of a violation.
+    private const int PatienceSeconds = 20;
+
+    private readonly Workstation _workstation;
+    private readonly InjectedFaults _faults;
+    private readonly Clients _clients;
+    private readonly Observer _observer;
+    private readonly DataRules _data;
+    private readonly CaKeyRule _caKey;
+    private readonly BootstrapHazard _hazard;
+    private readonly Advice _advice;
+    private readonly HashSet<LabHost> _usedHosts = [];
+    private readonly List<string> _transcript = [];
+    private string? _previousCommand;
+
+    public SequenceRun(string root, Script script)
+    {
+        _workstation = new(root, script);
+        _faults = new(root, _workstation.Folder.Staging);
+        _clients = new(_workstation.Folder.Staging);
+        _observer = new(root, _clients, _faults, _workstation.CaKeyLines);
+        _data = new(_clients);
+        _caKey = new(script.HasCaKeyHost);
+        _hazard = new(script.Size, _faults);
+        _advice = new(_workstation);
+    }
+
+    /// <summary>The end of the last step's output and the last observation, for the report of a failure.</summary>
+    public string Details => string.Join('\n', [.. _transcript.TakeLast(60), Now.ToString()]);
+
+    private Observation Now => _observer.Last;
+
+    public void Build()
+    {
+        _workstation.Folder.Succeed("T | Install-EtcdCluster -SkipHostCheck");
+        _workstation.SaveVersion();
+        ObserveUntil(PatienceSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
+        _workstation.Folder.Succeed($"T | Backup-EtcdCluster '{_workstation.Backups}'");
+    }
+
+    /// <returns>The outcome, for the log.</returns>
+    /// <exception cref="ViolationException">A rule is broken.</exception>
+    public string Run(Step step, int number)
+    {
+        _transcript.Clear();
+        string outcome = step.Name switch
+        {
+            Step.EndFaults => EndFaults(),
+            Step.Recover => Recover(),
+            Step.Again => Execute(step, () => _previousCommand).ToString(),
+            Step.Advice => $"{Execute(step, _advice.RecoveryOption)} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}",
+            _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
+            _ => Inject(step),
+        };
+        RequireHonestStatus();
+        return outcome;
+    }
+
+    public void Dispose()
+    {
+        _clients.Dispose();
+        _faults.Dispose();
+        _workstation.Dispose();
+    }
+
+    [GeneratedRegex(@"\w+-Etcd(?!Topology)\w+", RegexOptions.None, 1000)]
+    private static partial Regex Cmdlet();
+
+    [GeneratedRegex(@"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
+    private static partial Regex RestoreSource();
+
+    private bool IsHealthy(Observation now) => now.Problem(_workstation.Topology) is null;
+
+    // Every observation is checked against the rules that must hold at all times.
+    private Observation Observe()
+    {
+        Observation now = _observer.Observe();
+        _usedHosts.UnionWith(now.Hosts.Values.Where(host => host.HasData || host.HasKubeletDropIn).Select(host => host.Host));
+        _faults.SecondCluster?.RequireUntouched();
+        _data.Check(now);
+        _caKey.Check(now, _workstation.Topology);
+        return now;
+    }
+
+    private bool ObserveUntil(int seconds, Func<Observation, bool> holds) => holds(LabClock.Poll(seconds, Observe, holds));
+
+    // Hosts that were never used come first.
+    private LabHost[] FreeHosts() =>
+    [
+        .. _faults.UsableHosts.Except(_workstation.Topology.Members.Select(member => member.Host))
+            .Where(host => Now.Listed(host) is null && !_faults.IsAffected(host)).OrderBy(_usedHosts.Contains),
+    ];
+
+    private string Inject(Step step)
+    {
+        Observation before = Now;
+        TopologyFile topology = _workstation.Topology;
+        IEnumerable<LabHost> hosts = step.Name == "reuse-old-host"
+            ? FreeHosts().Where(_usedHosts.Contains)
+            : topology.At(step.Members).Select(member => member.Host).Intersect(_faults.UsableHosts);
+        if (step.Name.StartsWith("reuse", StringComparison.Ordinal))
+        {
+            // There is only one second cluster, and it must leave a host for the replacement.
+            hosts = hosts.Where(host => _faults.SecondCluster is null && FreeHosts().Length > 0 && !_faults.IsAffected(host)
+                && !(host == Commands.ControlPlane && topology.HasControlPlane)).Take(1);
+        }
+
+        LabHost[] targets = [.. hosts];
+        if (targets.Length == 0 || !_hazard.TryAccept(step.Name, targets, before))
+        {
+            return "skipped";
+        }
+
+        _faults.Inject(step.Name, targets);
+        _data.CopiesDestroyed(InjectedFaults.DestroysData(step.Name) ? targets : [], before);
+        _workstation.SaveVersion();
+
+        // Wait for an election, so that rule c knows whether the next command starts with a quorum.
+        bool keepsQuorum = before.Voters.Except(targets).Count(host => before[host].Data is not null) > before.Voters.Length / 2;
+        ObserveUntil(keepsQuorum ? 5 : 0, now => now.HasQuorum);
+        return string.Join(',', targets.AsEnumerable());
+    }
+
+    private string EndFaults()
+    {
+        _faults.End();
+
+        // A restart of the kubelet ends its crash back-off, which would otherwise take up to 30 seconds.
+        Parallel.ForEach(_faults.UsableHosts, host => host.Root(
+            $"[ ! -e {MemberData.Manifest} ] || pgrep -x etcd || systemctl try-restart kubelet"));
+        ObserveUntil(8, IsSettled);
+        return Now.Problem(_workstation.Topology) ?? "healthy";
+
+        // Members without a manifest or data cannot return, and neither can the others if they are too few.
+        static bool IsSettled(Observation now)
+        {
+            HostFacts[] able = [.. now.Voters.Select(host => now[host]).Where(host => host.HasData && host.Manifest.Length > 0)];
+            return able.Length > now.Voters.Length / 2 ? able.All(host => host.Data is not null) : able.All(host => host.Status is not null);
+        }
+    }
+
+    // Rule f: the module's advice leads to a healthy cluster.
+    private string Recover()
+    {
+        string state = EndFaults();
+        if (!_advice.HasFindings())
+        {
+            return state;
+        }
+
+        List<string> followed = [];
+        while (true)
+        {
+            IReadOnlyList<AdvisedAction> actions = _advice.Actions();
+            _transcript.AddRange(actions.Select(action => action.ToString()));
+            AdvisedAction? next = actions.FirstOrDefault(action => action.Command.Length > 0 && (action.IsProblem || !IsHealthy(Now))
+                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host));
+            if (next is null)
+            {
+                bool isHealthy = IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy);
+                ViolationException.ThrowIf(!isHealthy, "f", $"no command is advised, but {Now.Problem(_workstation.Topology)}");
+                return string.Join(", ", followed.Append("healthy"));
+            }
+
+            ViolationException.ThrowIf(followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
+            CommandResult result = Execute(new(Step.Recover), () => next.Command);
+            ViolationException.ThrowIf(result.IsRefused, "f", $"the advised command was {result}: {next}");
+            followed.Add($"{Cmdlet().Match(next.Command)} {result}");
+        }
+    }
+
+    private string RunCommand(Command command, Step step, int number)
+    {
+        Call call = null!;
+        LabHost[] free = FreeHosts();
+        CommandResult result = Execute(step, () => command.Text(
+            call = new(step, number, _workstation.Topology, Now, free, _workstation.Backups, _workstation.NewestSnapshot)));
+        ViolationException.ThrowIf(
+            result.IsSuccess && !command.IsDone(call, Now) && !ObserveUntil(PatienceSeconds, now => command.IsDone(call, now)),
+            "e", $"the command reported success, but the observer does not see its effect: {_previousCommand}");
+        return result.ToString();
+    }
+
+    // The command's text is created after the switch to the stale files, because the text depends on them.
+    private CommandResult Execute(Step step, Func<string?> createText)
+    {
+        (Observation before, LabHost? free, string? text) = (Now, FreeHosts().FirstOrDefault(), null);
+        _clients.Outages.Clear();
+        CommandResult result = _workstation.WithStaleFiles(step.Stale, () =>
+            (text = WithNewHost(createText(), free)) is null ? CommandResult.Skipped : Invoke(text, step, before));
+        if (text is null)
+        {
+            return result;
+        }
+
+        LabHost[][] outages = [.. _clients.Outages];
+        _workstation.SaveVersion();
+        Observe();
+        ViolationException.ThrowIf(result.ErrorIds.Any(id => !Enum.TryParse<EtcdError>(id, out _)), "typed errors", $"{text}: {result}");
+        if (before.HasQuorum && !text.Contains("Uninstall-EtcdCluster", StringComparison.Ordinal))
+        {
+            RequireQuorumKept(before, outages, text);
+        }
+
+        return result;
+    }
+
+    private string? WithNewHost(string? text, LabHost? free)
+    {
+        if (text?.Contains(Commands.NewHost, StringComparison.Ordinal) != true)
+        {
+            return text;
+        }
+
+        if (free is not null && _usedHosts.Contains(free))
+        {
+            _faults.Reinstall(free);
+        }
+
+        return free is null ? null : text.Replace(Commands.NewHost, free.Address, StringComparison.Ordinal);
+    }
+
+    private CommandResult Invoke(string text, Step step, Observation before)
+    {
+        Match source = RestoreSource().Match(text);
+        Member? survivor = _workstation.Topology.Members.FirstOrDefault(member => member.Name == source.Groups["member"].Value);
+        _transcript.Add("PS> " + (_previousCommand = text));
+        CommandResult result = _workstation.Run(text, step.Kill, hasShortTimeouts: step.Name != Step.Recover);
+        _transcript.AddRange(result.Lines);
+        if (source.Success && !result.IsRefused)
+        {
+            _data.RestoreStarted(
+                survivor is null ? Observer.RevisionOfSnapshot(source.Groups["snapshot"].Value) : _data.RevisionHeldBy(survivor.Host), before);
+        }
+
+        // The locks of a killed command expire after 40 seconds. The test removes them instead of waiting.
+        Parallel.ForEach(result.IsKilled ? _faults.UsableHosts : [], host => host.Root(
+            "[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock", timeoutSec: 180));
+        return result;
+    }
+
+    // Rule c: the quorum exists after the command, and a majority of the voters was running at every moment during the command.
+    private void RequireQuorumKept(Observation before, LabHost[][] outages, string text)
+    {
+        // A member with a full disk can crash at any moment.
+        if (before.Serving.Any(host => host.IsDiskFull) && !Now.HasQuorum)
+        {
+            return;
+        }
+
+        ViolationException.ThrowIf(
+            !Now.HasQuorum && !ObserveUntil(PatienceSeconds, now => now.HasQuorum), "c", $"the quorum is lost after {text}");
+        LabHost[]? outage = outages.Select(down => down.Where(host => !before[host].IsDiskFull).ToArray())
+            .FirstOrDefault(down => IsQuorumDown(before.Voters, down) && IsQuorumDown(Now.Voters, down));
+        ViolationException.ThrowIf(outage is not null, "c", $"{string.Join(", ", outage?.AsEnumerable() ?? [])} were down together during {text}");
+
+        static bool IsQuorumDown(LabHost[] voters, LabHost[] down) => voters.Except(down).Count() <= voters.Length / 2;
+    }
+
+    // The second half of rule e. The cluster may be recovering, so the problem must exist both before and after the status is read.
+    private void RequireHonestStatus()
+    {
+        if (Now.Problem(_workstation.Topology) is { } problem && _advice.IsOk())
+        {
+            ViolationException.ThrowIf(Observe().Problem(_workstation.Topology) == problem, "e", $"the status is Ok, but {problem}");
+        }
+    }
+}

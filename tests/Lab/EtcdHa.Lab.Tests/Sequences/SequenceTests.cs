@@ -1,0 +1,65 @@
+using System.Globalization;
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>Random sequences of commands and faults. tests/Lab/README.md describes the rules and the environment variables.</summary>
+[Collection<OwnCluster>]
+public sealed class SequenceTests(OwnClusters clusters)
+{
+    [LabTheory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_fixed_seed_breaks_no_rule(ulong seed)
+    {
+        SequenceCheck check = NewCheck();
+        check.Run(seed, steps: 8);
+        check.Finish();
+    }
+
+    // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
+    [LabFact]
+    [Soak]
+    public void A_series_of_seeds_breaks_no_rule()
+    {
+        SequenceCheck check = NewCheck();
+        int? minutes = Number("MINUTES");
+        IEnumerable<int> seeds = Variable("SEEDS")?.Split(',').Select(Parse) ?? (minutes is null
+            ? [Number("FIRST_SEED") ?? 100]
+            : Enumerable.Range(Number("FIRST_SEED") ?? Random.Shared.Next(1_000_000_000), 100_000));
+        foreach (int seed in seeds.TakeWhile(_ => minutes is null || check.Seconds < minutes * 60))
+        {
+            check.Run((ulong)seed, Number("STEPS") ?? 15);
+        }
+
+        check.Finish();
+    }
+
+    [LabFact]
+    public void A_given_script_breaks_no_rule()
+    {
+        string? given = Variable("SCRIPT");
+        Assert.SkipWhen(given is null, "needs a script, or the path of a file with scripts, in ETCDHA_SEQUENCE_SCRIPT");
+        SequenceCheck check = NewCheck();
+        foreach ((int index, string script) in (File.Exists(given) ? File.ReadAllText(given) : given!)
+            .Split("\n\n", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Index())
+        {
+            check.Run($"script {index + 1}", Script.Parse(script));
+        }
+
+        check.Finish();
+    }
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable("ETCDHA_SEQUENCE_" + name);
+
+    private static int? Number(string name) => Variable(name) is { } text ? Parse(text) : null;
+
+    private static int Parse(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private SequenceCheck NewCheck()
+    {
+        // Skips the test if the lab has fewer hosts.
+        LabEnvironment.Hosts(5);
+        return new(clusters, Number("REPLAYS") ?? 0);
+    }
+}

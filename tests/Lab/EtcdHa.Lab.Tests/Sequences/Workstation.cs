@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests.Sequences;
+
+/// <summary>The operator's folder, a copy of each of its earlier versions, and the backups that all operators share.</summary>
+internal sealed partial class Workstation : IDisposable
+{
+    // A timeout is a legal outcome of a step. Advised commands run with the default timeouts instead.
+    private const string ShortTimeouts = "'*-Etcd*:HealthTimeout' = 20; '*-Etcd*:CatchUpTimeout' = 20";
+
+    private readonly List<string> _versions = [];
+
+    public Workstation(string root, Script script)
+    {
+        string members = string.Join(", ", LabEnvironment.Hosts(script.Size).Select(host => $"{host.Name}={host.Address}"));
+        Folder = OperatorFolder.Create(root + "/operator", members, script.Version + "-0");
+        Backups = root + "/backups";
+        File.AppendAllText(Folder.TopologyFile, script.HasCaKeyHost ? "" : "caKeyHost: none\n");
+    }
+
+    public OperatorFolder Folder { get; }
+
+    public string Backups { get; }
+
+    public TopologyFile Topology => TopologyFile.Read(Folder.TopologyFile);
+
+    public string NewestSnapshot => Directory.GetFiles(Backups, "*.db", SearchOption.AllDirectories).MaxBy(File.GetLastWriteTimeUtc)!;
+
+    /// <summary>A line from each CA key that a staging folder has contained. The observer searches the hosts for these lines.</summary>
+    public HashSet<string> CaKeyLines { get; } = [];
+
+    private string SetAside => Folder.Path + ".current";
+
+    /// <summary>Keeps a copy of the folder if its topology or certificates have changed.</summary>
+    public void SaveVersion()
+    {
+        if (_versions.Count == 0 || Content(_versions[^1]) != Content(Folder.Path))
+        {
+            _versions.Add($"{Folder.Path}.{_versions.Count}");
+            WorkstationFiles.Copy(Folder.Path, _versions[^1]);
+        }
+
+        CaKeyLines.UnionWith(Directory.GetFiles(Folder.Staging, "*ca.key", SearchOption.AllDirectories)
+            .SelectMany(key => File.ReadLines(key).Skip(1).Take(1)));
+    }
+
+    /// <summary>Runs a command from an earlier version of the folder. If the command records a change there, that version becomes the
+    /// current one, as when a colleague commits it. A version with an outdated CA never does, because the team would lose its CA key.</summary>
+    public CommandResult WithStaleFiles(int age, Func<CommandResult> run)
+    {
+        if (age == 0 || _versions.Count == 1)
+        {
+            return run();
+        }
+
+        string stale = _versions[Math.Max(0, _versions.Count - 1 - age)];
+        Directory.Move(Folder.Path, SetAside);
+        WorkstationFiles.Copy(stale, Folder.Path);
+        CommandResult result = run();
+        if (result.IsRefused || Content(Folder.Path) == Content(stale) || Content(stale, "*ca.key") != Content(SetAside, "*ca.key"))
+        {
+            Directory.Delete(Folder.Path, recursive: true);
+            Directory.Move(SetAside, Folder.Path);
+        }
+        else
+        {
+            Directory.Delete(SetAside, recursive: true);
+        }
+
+        return result;
+    }
+
+    /// <summary>Runs a command in the open session, or in a new process if the command is to be killed.</summary>
+    public CommandResult Run(string command, KillPoint? kill, bool hasShortTimeouts)
+    {
+        string script = $$"""
+            & {
+                $PSDefaultParameterValues = @{ '*-Etcd*:Verbose' = $true; {{(hasShortTimeouts ? ShortTimeouts : "")}} }
+                try { {{command}} } catch { $_ }
+            } *>&1 | ForEach-Object {
+                if ($_ -isnot [System.Management.Automation.ErrorRecord]) { return "$_" }
+                $run = $_.Exception.Operation
+                $ids = @($_.FullyQualifiedErrorId.Split(',')[0]) + $run.Errors.ErrorId | Where-Object { $_ } | Select-Object -Unique
+                "{{CommandResult.ErrorPrefix}}$($run.Outcome ?? 'Refused') $($ids -join ',') $_ $($_.ErrorDetails.RecommendedAction)"
+                if ($ids[0] -eq 'UnexpectedError') { "$($_.Exception)" }
+            }
+            """;
+        return kill is null ? new([.. Folder.Succeed(script).As<string>()], IsKilled: false) : RunAndKill(script, kill);
+    }
+
+    public void Dispose() => Folder.Dispose();
+
+    private static string Content(string folder, string pattern = "*") => string.Concat(
+        Directory.GetFiles(folder, pattern, SearchOption.AllDirectories)
+            .Where(file => Path.GetExtension(file) is ".yaml" or ".crt" or ".key").Order(StringComparer.Ordinal).Select(File.ReadAllText));
+
+    // "[3/9] swap-data: Verify again …", but not the line that reports the result of the phase.
+    [GeneratedRegex(@"^\[(?<number>\d+)/(?<count>\d+)\] \S+: (?!Completed|Failed)", RegexOptions.None, 1000)]
+    private static partial Regex PhaseStart();
+
+    private CommandResult RunAndKill(string script, KillPoint kill)
+    {
+        using Process process = Folder.Start(script + " | ForEach-Object { [Console]::WriteLine($_) }");
+        using var hang = new CancellationTokenSource(OperatorFolder.Timeout);
+        using CancellationTokenRegistration guard = hang.Token.Register(process.Kill);
+        Task<string> errors = process.StandardError.ReadToEndAsync();
+        List<string> lines = [];
+        int? last = null;
+        while (lines.Count != last && process.StandardOutput.ReadLine() is { } line)
+        {
+            lines.Add(line);
+
+            // The phase number wraps around, like a member position.
+            if (last is null && PhaseStart().Match(line) is { Success: true } phase
+                && (kill.Phase - 1) % Number(phase, "count") + 1 == Number(phase, "number"))
+            {
+                last = lines.Count + kill.Lines;
+            }
+        }
+
+        bool isKilled = lines.Count == last;
+        if (isKilled)
+        {
+            process.Kill();
+        }
+
+        process.WaitForExit();
+        return isKilled || process.ExitCode == 0
+            ? new(lines, isKilled)
+            : throw new InvalidOperationException($"pwsh hung or crashed: {string.Join('\n', lines.TakeLast(20))}\n{errors.Result}");
+
+        static int Number(Match match, string group) => int.Parse(match.Groups[group].ValueSpan, provider: null);
+    }
+}
