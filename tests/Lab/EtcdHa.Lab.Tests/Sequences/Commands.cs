@@ -62,6 +62,12 @@ internal static class Commands
         new("rotate-ca", 1, 5, _ => "T | Update-EtcdCertificateAuthority", (c, after) => c.AllMembers(
             after, host => host.Data is not null && host.Pem("ca.crt").Split("BEGIN").Length == 2
                 && host.Pem("ca.crt") != c.Before[host.Host].Pem("ca.crt"))),
+        new("start-rotation", 1, 3, _ => "T | Update-EtcdCertificateAuthority -Phase TrustBoth",
+            (c, after) => c.AllMembers(after, host => host.Data is not null && host.Pem("ca.crt").Split("BEGIN").Length == 3)),
+        new("undo-rotation", 1, 3, _ => "T | Update-EtcdCertificateAuthority -Undo",
+            (c, after) => c.AllMembers(after, host => host.Pem("ca.crt").Split("BEGIN").Length == 2)),
+        new("hold-upgrade", 1, 5, _ => $"T | Update-EtcdCluster -EtcdVersion {NewVersion} -HoldLast",
+            (c, after) => c.Topology.Members.Count(member => after[member.Host].Status?.Version != NewVersion) <= 1),
         new("upgrade", 2, 5, _ => $"T | Update-EtcdCluster -EtcdVersion {NewVersion}",
             (c, after) => c.AllMembers(after, host => host.Status?.Version == NewVersion)),
         new("undo-upgrade", 1, 3, _ => "T | Update-EtcdCluster -Undo", (c, after) => c.AllMembers(after, host => host.Data is not null)),

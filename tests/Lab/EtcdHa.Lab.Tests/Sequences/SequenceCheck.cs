@@ -6,12 +6,13 @@ namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>Runs scripts on the lab, logs each step, and shrinks a script that fails. The number of replays for shrinking is
 /// limited, because each replay builds a new cluster.</summary>
-internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays)
+internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays, bool isVerbose)
 {
     private readonly LabClock _clock = new();
     private readonly List<string> _failures = [];
     private int _scripts;
     private int _steps;
+    private int _skipped;
 
     public double Seconds => _clock.Seconds;
 
@@ -27,7 +28,8 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays)
     /// <summary>Logs the totals, and fails the test if a script has failed.</summary>
     public void Finish()
     {
-        Log($"{_steps} steps in {_scripts} sequences, {_failures.Count} failed, {Seconds:f0} s, {Seconds / Math.Max(1, _steps):f1} s per step");
+        Log($"{_steps} steps ({_skipped} skipped) in {_scripts} sequences, {_failures.Count} failed, "
+            + $"{Seconds:f0} s, {Seconds / Math.Max(1, _steps):f1} s per step");
         Assert.True(_failures.Count == 0, string.Join("\n\n", _failures));
     }
 
@@ -73,6 +75,8 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays)
                 var clock = new LabClock();
                 _steps += isReplay ? 0 : 1;
                 string outcome = run.Run(step, ++number);
+                _skipped += !isReplay && outcome.StartsWith("skipped", StringComparison.Ordinal) ? 1 : 0;
+                run.Details.Where(_ => isVerbose).ToList().ForEach(line => Log("    " + line.ReplaceLineEndings("\n    ")));
                 Log($"{name} {number,3}  {step,-40} {clock.Seconds,5:f1} s  {outcome}");
             }
 
@@ -82,7 +86,7 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays)
         {
             // A hanging command and a failure of the test itself are reported like a violation.
             (string rule, string message) = error is ViolationException violation ? (violation.Rule, error.Message) : ("", error.ToString());
-            return new(script with { Steps = [.. script.Steps.Take(number)] }, rule, message, run.Details);
+            return new(script with { Steps = [.. script.Steps.Take(number)] }, rule, message, string.Join('\n', run.Details.TakeLast(60)));
         }
     }
 

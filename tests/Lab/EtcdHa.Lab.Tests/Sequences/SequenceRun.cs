@@ -22,6 +22,7 @@ internal sealed partial class SequenceRun : IDisposable
     private readonly HashSet<LabHost> _usedHosts = [];
     private readonly List<string> _transcript = [];
     private string? _previousCommand;
+    private Func<Observation, bool>? _isDone;
 
     public SequenceRun(string root, Script script)
     {
@@ -35,8 +36,8 @@ internal sealed partial class SequenceRun : IDisposable
         _advice = new(_workstation);
     }
 
-    /// <summary>The end of the last step's output and the last observation, for the report of a failure.</summary>
-    public string Details => string.Join('\n', [.. _transcript.TakeLast(60), Now.ToString()]);
+    /// <summary>The commands of the last step with their output, and the last observation.</summary>
+    public IReadOnlyList<string> Details => [.. _transcript, Now.ToString()];
 
     private Observation Now => _observer.Last;
 
@@ -53,11 +54,16 @@ internal sealed partial class SequenceRun : IDisposable
     public string Run(Step step, int number)
     {
         _transcript.Clear();
+        if (step.Name != Step.Again)
+        {
+            (_previousCommand, _isDone) = (null, null);
+        }
+
         string outcome = step.Name switch
         {
             Step.EndFaults => EndFaults(),
             Step.Recover => Recover(),
-            Step.Again => Execute(step, () => _previousCommand).ToString(),
+            Step.Again => RequireDone(Execute(step, () => _previousCommand)),
             Step.Advice => $"{Execute(step, _advice.RecoveryOption)} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}",
             _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
             _ => Inject(step),
@@ -155,6 +161,19 @@ internal sealed partial class SequenceRun : IDisposable
         string state = EndFaults();
         if (!_advice.HasFindings())
         {
+            // TEMPORARY until the diagnosis is merged
+            for (int i = 0; i < 3 && !IsHealthy(Now); i++)
+            {
+                string? text = Now.Hosts.Values.Any(h => h.HasExpiredCertificate) && i == 0 ? "T | Update-EtcdCertificate" : _advice.RecoveryOption();
+                Member? down = _workstation.Topology.Members.FirstOrDefault(m => Now[m.Host].Data is null);
+                if (Now.HasQuorum && down is not null && (i > 0 || !Now[down.Host].HasData))
+                {
+                    text = $"T | Repair-EtcdMember -Member {down.Name}" + (down.Host == _faults.SecondCluster?.Host ? " -Address <new host>" : "");
+                }
+
+                state += $"; {Cmdlet().Match(text ?? "")} {Execute(new("interim"), () => text)}";
+            }
+
             return state;
         }
 
@@ -185,8 +204,15 @@ internal sealed partial class SequenceRun : IDisposable
         LabHost[] free = FreeHosts();
         CommandResult result = Execute(step, () => command.Text(
             call = new(step, number, _workstation.Topology, Now, free, _workstation.Backups, _workstation.NewestSnapshot)));
+        _isDone = now => command.IsDone(call, now);
+        return RequireDone(result);
+    }
+
+    // The first half of rule e.
+    private string RequireDone(CommandResult result)
+    {
         ViolationException.ThrowIf(
-            result.IsSuccess && !command.IsDone(call, Now) && !ObserveUntil(PatienceSeconds, now => command.IsDone(call, now)),
+            result.IsSuccess && _isDone is not null && !_isDone(Now) && !ObserveUntil(PatienceSeconds, _isDone),
             "e", $"the command reported success, but the observer does not see its effect: {_previousCommand}");
         return result.ToString();
     }

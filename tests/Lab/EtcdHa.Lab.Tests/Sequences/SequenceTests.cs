@@ -60,6 +60,6 @@ public sealed class SequenceTests(OwnClusters clusters)
     {
         // Skips the test if the lab has fewer hosts.
         LabEnvironment.Hosts(5);
-        return new(clusters, Number("REPLAYS") ?? 0);
+        return new(clusters, Number("REPLAYS") ?? 0, isVerbose: Variable("VERBOSE") == "1");
     }
 }
