@@ -27,6 +27,6 @@ public enum EtcdActionCondition
     /// <summary>The data on the host is no longer needed.</summary>
     DataIsUnwanted,
 
-    /// <summary>The previous action was tried, and etcd still does not become healthy.</summary>
-    StartFailed,
+    /// <summary>The problem has not gone away, although the earlier actions of the finding were tried.</summary>
+    ProblemPersists,
 }

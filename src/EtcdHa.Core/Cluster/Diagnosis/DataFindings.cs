@@ -70,7 +70,7 @@ internal static class DataFindings
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             yield return advice.Finding(
                 AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes",
-                alarm == "NOSPACE" ? [recover, raiseQuota.If(EtcdActionCondition.StartFailed, "If the database stays too large")]
+                alarm == "NOSPACE" ? [recover, raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large")]
                 : alarm == "CORRUPT" && isConsistent ? [clear]
                 : []);
         }

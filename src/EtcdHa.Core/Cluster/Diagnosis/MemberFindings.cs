@@ -60,8 +60,8 @@ internal static class MemberFindings
                         : OfUnreachable(advice, member),
                     Unwanted(advice, member),
                 ]),
-            EtcdMemberState.DataLost when IsNewer(facts, host!) is { } revision => Finding(
-                MemberDataNewer, $"{status.Reason}; that data has revision {revision}, which is newer than the cluster's",
+            EtcdMemberState.DataLost when WhyNewer(facts, host!) is { } newer => Finding(
+                MemberDataNewer, $"{status.Reason}; {newer}",
                 [
                     Proposals.Manual(
                         $"Find out which data is correct. To keep the data of {member}, run Uninstall-EtcdMember -AllowQuorumLoss for the "
@@ -78,11 +78,14 @@ internal static class MemberFindings
             => advice.Finding(id, Warning, member.Name, evidence, facts.HasQuorum ? proposals : []);
     }
 
-    // Returns the revision of a host's data if the data has another cluster ID and is newer than the running cluster. A restore always
-    // raises the revision, so such data is not a leftover from before a restore, and may be the only good copy.
-    private static long? IsNewer(StatusFacts facts, InspectedHost host)
-        => facts.Cluster.RoleOf(host) == HostRole.Leftover && facts.DetailsOf(host.Member).Position?.Revision is { } revision
-            && revision > facts.Comparison.Max(row => row.Revision) ? revision : null;
+    // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
+    // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
+    private static string? WhyNewer(StatusFacts facts, InspectedHost host)
+    {
+        (long? own, long? cluster) = (facts.DetailsOf(host.Member).Position?.Revision, facts.Comparison.Max(row => row.Revision));
+        return !facts.HasQuorum || facts.Cluster.RoleOf(host) != HostRole.Leftover || own is null || own <= cluster ? null
+            : $"that data has revision {own}, {(cluster is null ? "and the cluster's is unknown" : "which is newer than the cluster's")}";
+    }
 
     private static IEnumerable<Proposal> OfUnreachable(Advice advice, EtcdMember member)
     {
@@ -105,7 +108,7 @@ internal static class MemberFindings
         IEnumerable<Proposal> replace = Replace(advice, member, null);
         return !advice.IsAllowed(start) ? advice.FirstAllowed([start, .. replace])
             : host.Etcd.Stopped is not null ? [start]
-            : [start, .. replace.Select(p => p.If(StartFailed, $"If {member} stays unhealthy because its data is damaged"))];
+            : [start, .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged"))];
     }
 
     private static Proposal Investigate(StatusFacts facts, EtcdMember member) => Proposals.Manual(
@@ -130,10 +133,11 @@ internal static class MemberFindings
             return [repair with { Description = description ?? repair.Description }];
         }
 
-        bool isGone = facts.HostOf(member) is null;
+        // A learner blocks the repair of every other member, so it must not wait for them.
+        bool isGone = facts.HostOf(member) is null, isLearner = facts.View.Find(member) is { IsLearner: true };
         bool mayOthersReturn = facts.Topology.Members.Where(m => m != member && !facts.IsForeign(m)).Any(m => facts.StatusOf(m).State
             is EtcdMemberState.Stopped or EtcdMemberState.DataUnavailable || (!isGone && facts.HostOf(m) is null));
-        return mayOthersReturn ? [] :
+        return mayOthersReturn && !isLearner ? [] :
         [
             advice.Commands.Remove(member) with
             {

@@ -92,7 +92,8 @@ internal sealed class Proposals(StatusFacts facts)
     }
 
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members) => Require(
-        OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", "Uninstall-EtcdMember", Stop, members),
+        OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", "Uninstall-EtcdMember", Stop, members)
+            with { DataLoss = $"the data of {Names(members)}, which is renamed and not deleted" },
         CanLock && facts.RespondingClusterId is null);
 
     /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>
@@ -108,7 +109,9 @@ internal sealed class Proposals(StatusFacts facts)
     }
 
     public Proposal Remove(EtcdMember member) => Require(
-        ChangeMembers(OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", RemoveMember, member), member, member, true),
+        ChangeMembers(
+            OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", RemoveMember, member) with { DataLoss = OneCopy(member) },
+            member, member, leavesHost: true),
         Topology.Members.Count > 1 && (!Topology.HoldsCaKey(member) || facts.Cluster.Staged.HasCaKey));
 
     /// <summary>Returns the command that removes a member that is not in the topology.</summary>
@@ -116,6 +119,7 @@ internal sealed class Proposals(StatusFacts facts)
     {
         Arguments = [("MemberId", other.Id!)],
         Request = new(RemoveMember, Topology.Members),
+        DataLoss = other.HasStarted ? OneCopy(other.Name) : "",
         IsPossible = facts.HasQuorum && CanLock && IsAllowed(new(EtcdQuorumStep.Remove, []) { OtherId = other.Id }),
     };
 
@@ -157,6 +161,8 @@ internal sealed class Proposals(StatusFacts facts)
     /// </summary>
     public bool AreOthersHealthy(EtcdMember member)
         => facts.Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
+
+    private static string OneCopy(object member) => $"the copy of the data on {member}; the other members keep theirs";
 
     private bool CanJoin(EtcdMember before, EtcdMember after)
         => (AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true })

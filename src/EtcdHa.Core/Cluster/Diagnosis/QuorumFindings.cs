@@ -51,7 +51,7 @@ internal static class QuorumFindings
                 LeaderUnstable, Warning, null, "the members do not agree on the leader and the Raft term",
                 new Proposal("If this is not a single election, check the disk and network latency.", "Measure-EtcdCluster")
                 {
-                    Condition = EtcdActionCondition.StartFailed,
+                    Condition = EtcdActionCondition.ProblemPersists,
                 });
         }
     }
@@ -104,7 +104,7 @@ internal static class QuorumFindings
             .. start.Length == 0 ? [Investigate(facts, intact)] : Array.Empty<Proposal>(),
             .. reconnect,
             .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
-                p => p.If(EtcdActionCondition.StartFailed, "If the members cannot regain the quorum")),
+                p => p.If(EtcdActionCondition.ProblemPersists, "If the members cannot regain the quorum")),
         ];
     }
 

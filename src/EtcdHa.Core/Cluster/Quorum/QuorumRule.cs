@@ -80,7 +80,8 @@ internal static class QuorumRule
                 ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
             : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
                 ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Resolve the alarm first. If an intact member is stopped, the corrupt member could become the leader.")
+                    "Resolve the alarm first, as Get-EtcdCluster recommends. If an intact member is stopped, the corrupt member could "
+                    + "become the leader.")
             : isTooFew && missing.Length == 0
                 ? Deny(
                     TooFewHealthyMembers, $"{numbers}",

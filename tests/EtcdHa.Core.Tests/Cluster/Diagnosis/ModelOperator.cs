@@ -16,7 +16,7 @@ internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted => true,
         EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
         EtcdActionCondition.HostIsGone => !hostsReturn,
-        EtcdActionCondition.StartFailed => model.Indexes.All(i => !model.Hosts[i].IsReachable || model.Hosts[i].Data != model.Expected
+        EtcdActionCondition.ProblemPersists => model.Indexes.All(i => !model.Hosts[i].IsReachable || model.Hosts[i].Data != model.Expected
             || model.Runs(i) || model.IsRejected(i) || model.Hosts[i].Role != Role.Voter),
         _ => false,
     };
