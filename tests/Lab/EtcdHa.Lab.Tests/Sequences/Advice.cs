@@ -10,7 +10,7 @@ internal sealed class Advice(Workstation workstation)
         .FirstOrDefault(command => command.Length > 0);
 
     /// <summary>Whether Get-EtcdCluster reports Ok.</summary>
-    public bool IsOk() => Query("$status = Get-EtcdCluster ./etcd.yaml -Timeout 2; if ($null -ne $status.Findings) { \"$($status.State)\" }") is ["Ok"];
+    public bool IsOk() => Query("(Get-EtcdCluster ./etcd.yaml -Timeout 4).State") is ["Ok"];
 
     /// <summary>The actions of all findings of Get-EtcdCluster, in order. A finding without actions has one entry without a command.</summary>
     public IReadOnlyList<AdvisedAction> Actions() =>
@@ -18,13 +18,12 @@ internal sealed class Advice(Workstation workstation)
         .. Query($$"""
             foreach ($finding in (Get-EtcdCluster ./etcd.yaml -BackupPath '{{workstation.Backups}}').Findings) {
                 foreach ($action in $finding.Actions.Count ? $finding.Actions : @($null)) {
-                    $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command, $finding.Evidence -join "`t"
+                    $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command,
+                        "$($finding.Evidence) / $($action.Description)" -join "`t"
                 }
             }
             """).Select(line => line.Split('\t', 6)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[5])),
     ];
-
-    public bool HasFindings() => Query("\"$($null -ne (Get-EtcdCluster ./etcd.yaml -Timeout 1).Findings)\"") is ["True"];
 
     private string[] Query(string script)
     {
@@ -43,7 +42,8 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     public bool IsProblem => Severity is "Warning" or "Critical";
 
     /// <summary>Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.</summary>
-    public bool Holds(TopologyFile topology, Observation now, LabHost? gone)
+    /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
+    public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited)
     {
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         return Condition switch
@@ -52,6 +52,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
             "HostIsGone" => hosts.Contains(gone),
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,
+            "ProblemPersists" => hasWaited,
             _ => false,
         };
     }

@@ -158,43 +158,31 @@ internal sealed partial class SequenceRun : IDisposable
     // Rule f: the module's advice leads to a healthy cluster.
     private string Recover()
     {
-        string state = EndFaults();
-        if (!_advice.HasFindings())
-        {
-            // TEMPORARY until the diagnosis is merged
-            for (int i = 0; i < 3 && !IsHealthy(Now); i++)
-            {
-                string? text = Now.Hosts.Values.Any(h => h.HasExpiredCertificate) && i == 0 ? "T | Update-EtcdCertificate" : _advice.RecoveryOption();
-                Member? down = _workstation.Topology.Members.FirstOrDefault(m => Now[m.Host].Data is null);
-                if (Now.HasQuorum && down is not null && (i > 0 || !Now[down.Host].HasData))
-                {
-                    text = $"T | Repair-EtcdMember -Member {down.Name}" + (down.Host == _faults.SecondCluster?.Host ? " -Address <new host>" : "");
-                }
-
-                state += $"; {Cmdlet().Match(text ?? "")} {Execute(new("interim"), () => text)}";
-            }
-
-            return state;
-        }
-
+        EndFaults();
         List<string> followed = [];
-        while (true)
+        for (bool hasWaited = false; ;)
         {
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
             _transcript.AddRange(actions.Select(action => action.ToString()));
             AdvisedAction? next = actions.FirstOrDefault(action => action.Command.Length > 0 && (action.IsProblem || !IsHealthy(Now))
-                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host));
+                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited));
             if (next is null)
             {
-                bool isHealthy = IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy);
-                ViolationException.ThrowIf(!isHealthy, "f", $"no command is advised, but {Now.Problem(_workstation.Topology)}");
-                return string.Join(", ", followed.Append("healthy"));
+                if (IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy))
+                {
+                    return string.Join(", ", followed.Append("healthy"));
+                }
+
+                ViolationException.ThrowIf(hasWaited, "f", $"no command is advised, but {Now.Problem(_workstation.Topology)}");
+                hasWaited = true;
+                continue;
             }
 
             ViolationException.ThrowIf(followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
             CommandResult result = Execute(new(Step.Recover), () => next.Command);
             ViolationException.ThrowIf(result.IsRefused, "f", $"the advised command was {result}: {next}");
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
+            hasWaited = false;
         }
     }
 
