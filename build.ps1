@@ -161,7 +161,8 @@ function Invoke-OnLab {
     try {
         $workers = foreach ($name in $labs) {
             Start-Lab (Get-Lab $name) -HostCount 5 | Out-Host
-            @{ Prefix = (Get-Lab $name) + 'exec' }
+            # A job that hangs fails with the end of its log, instead of using up the time limit of CI.
+            @{ Prefix = (Get-Lab $name) + 'exec', 'timeout', '--foreground', '--verbose', '--kill-after=10', ($Task -eq 'Soak' ? '2h' : '40m') }
         }
         if ($Local) { Invoke-TestJob $Local ($workers ?? @{}) $results }
         Invoke-TestJob $OnHosts ($workers ?? @{}) $results
@@ -259,6 +260,7 @@ function Invoke-Test {
 
 function Invoke-Soak {
     Initialize-Test
+    $env:ETCDHA_SEQUENCE_MINUTES ??= '20'
     Complete-Test (Invoke-OnLab -OnHosts (New-SoakJob (Find-SoakTest) -LabJobCount 24))
 }
 

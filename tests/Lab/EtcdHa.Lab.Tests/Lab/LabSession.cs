@@ -37,7 +37,12 @@ internal sealed class LabSession : IDisposable
         IAsyncResult run = shell.BeginInvoke<PSObject, PSObject>(null, output);
         if (!run.AsyncWaitHandle.WaitOne(timeout ?? DefaultTimeout))
         {
-            shell.Stop();
+            // A pipeline that ignores the stop would also block Dispose, and with it the whole test run.
+            if (!shell.BeginStop(null, null).AsyncWaitHandle.WaitOne(DefaultTimeout))
+            {
+                Environment.FailFast($"The script hangs and cannot be stopped: {script}");
+            }
+
             throw new TimeoutException($"The script did not end within {(timeout ?? DefaultTimeout).TotalSeconds} s: {script}");
         }
 

@@ -12,7 +12,8 @@ public sealed class SequenceTests(OwnClusters clusters)
     [InlineData(2)]
     public void A_fixed_seed_breaks_no_rule(ulong seed)
     {
-        SequenceCheck check = NewCheck();
+        // Shrinking could exceed the time limit of CI.
+        SequenceCheck check = NewCheck(replays: 0);
         check.Run(seed, steps: 8);
         check.Finish();
     }
@@ -25,8 +26,8 @@ public sealed class SequenceTests(OwnClusters clusters)
         SequenceCheck check = NewCheck();
         int? minutes = Number("MINUTES");
         IEnumerable<int> seeds = Variable("SEEDS")?.Split(',').Select(Parse) ?? (minutes is null
-            ? [Number("FIRST_SEED") ?? 100]
-            : Enumerable.Range(Number("FIRST_SEED") ?? Random.Shared.Next(1_000_000_000), 100_000));
+            ? [100]
+            : Enumerable.Range(Random.Shared.Next(1_000_000_000), 100_000));
         foreach (int seed in seeds.TakeWhile(_ => minutes is null || check.Seconds < minutes * 60))
         {
             check.Run((ulong)seed, Number("STEPS") ?? 15);
@@ -56,10 +57,10 @@ public sealed class SequenceTests(OwnClusters clusters)
 
     private static int Parse(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    private SequenceCheck NewCheck()
+    private SequenceCheck NewCheck(int replays = 8)
     {
         // Skips the test if the lab has fewer hosts.
         LabEnvironment.Hosts(5);
-        return new(clusters, Number("REPLAYS") ?? 0, isVerbose: Variable("VERBOSE") == "1");
+        return new(clusters, Number("REPLAYS") ?? replays, isVerbose: Variable("VERBOSE") == "1");
     }
 }

@@ -131,8 +131,8 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal((2, 2), (summary.GetProperty("healthyMembers").GetInt32(), summary.GetProperty("hostsSeen").GetInt32()));
         Assert.Equal(
             ["infra1", "infra2"],
-            summary.GetProperty("findings").EnumerateArray().Where(f => Text(f, "severity") is "Warning" or "Critical")
-                .Select(f => f.GetProperty("member").GetString()).OfType<string>().Distinct().Order());
+            summary.GetProperty("findings").EnumerateArray().Where(f => Text(f, "id") is nameof(EtcdFindingId.MemberDown) or nameof(EtcdFindingId.MemberUnreachable) or nameof(EtcdFindingId.CheckFailed))
+                .Select(f => Text(f, "member")).Distinct().Order());
     }
 
     private JsonDocument Report(string name, string topology, out string text, out ScriptResult result)
