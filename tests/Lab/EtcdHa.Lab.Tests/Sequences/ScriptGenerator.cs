@@ -20,8 +20,9 @@ internal static class ScriptGenerator
         from minority in Gen.Choose(1, Math.Max(1, size / 2))
         from majority in Weighted((6, size / 2 + 1), (1, size))
         from episode in Gen.Frequency(
-            (3, Operate(AnyCommand(order))),
+            (6, Operate(AnyCommand(order))),
             (4, MinorityFails(order[..minority], order)),
+            (2, HostIsReplaced(order[..1], order)),
             (4, MajorityFails(order[..majority], order)))
         select episode;
 
@@ -33,9 +34,17 @@ internal static class ScriptGenerator
             (3, On(victims, (2, "stop"), (2, "uninstall-member"), (1, "restart"), (1, "start"), (1, "install"))),
             (1, On(order[^1..], (1, "stop"), (1, "restart"), (1, "remove"), (1, "cut"))),
             (2, AnyCommand(order))))),
-        Sometimes(30, Concat(
-            One(On(victims, (1, Step.EndFaults), (1, "reuse-old-host"))),
-            One(On(victims, (1, "stop"), (1, "uninstall-member"), (1, "install"), (1, "repair")).Select(s => s with { Stale = 1 })))),
+        Sometimes(70, One(Gen.Constant(new Step(Step.Recover)))));
+
+    // The old host returns or joins a second cluster, while a colleague's files still have its address.
+    private static Gen<Step[]> HostIsReplaced(int[] victim, int[] order) => Concat(
+        One(On(victim, (2, "cut"), (1, "isolate"), (1, "reinstall"), (1, "stop"))),
+        One(On(victim, (3, "replace"), (1, "remove"))),
+        One(Gen.Constant(new Step(Step.EndFaults))),
+        Sometimes(65, One(On(victim, (1, "reuse-old-host")))),
+        OneOrTwo(One(Gen.Frequency(
+            (3, On(victim, (2, "stop"), (2, "uninstall-member"), (1, "install"), (1, "repair"), (1, "restart"))),
+            (1, AnyCommand(order))).Select(step => step with { Stale = 1 }))),
         Sometimes(70, One(Gen.Constant(new Step(Step.Recover)))));
 
     private static Gen<Step[]> MajorityFails(int[] victims, int[] order) =>
