@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using EtcdHa.Core.Documents.StaticPods;
@@ -6,6 +7,7 @@ using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host;
 
@@ -81,6 +83,13 @@ internal sealed record HostEtcd(
 
     /// <summary>The etcd version in the manifest, also if the member is stopped; null if unknown.</summary>
     public Version? ManifestVersion => Parsed.Version;
+
+    /// <summary>The running etcd's database quota, in bytes; null if etcd is not running. A negative flag disables the quota.</summary>
+    public long? Quota => Own is not [{ } etcd] ? null
+        : !long.TryParse(etcd.Settings[EtcdQuota.Flag], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long quota)
+            || quota == 0 ? EtcdQuota.Default
+        : quota < 0 ? long.MaxValue
+        : quota;
 
     private ObservedPod? Pod => Parsed.Pod;
 

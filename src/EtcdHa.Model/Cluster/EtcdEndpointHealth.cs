@@ -123,6 +123,12 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public string Warning { get; init; } = "";
 
+    /// <summary>
+    /// The error with which etcd refused the status request, such as <c>auth: user not found</c>; empty if etcd did not refuse it. The
+    /// version, the IDs and the role are then unknown, but the endpoint can still be healthy.
+    /// </summary>
+    public string StatusError { get; init; } = "";
+
     /// <summary>Returns the endpoint followed by <c>healthy</c> or the error.</summary>
     public override string ToString() => $"{Endpoint}: {(Healthy ? "healthy" : Error)}";
 }

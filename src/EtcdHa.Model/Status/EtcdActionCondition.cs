@@ -12,6 +12,9 @@ public enum EtcdActionCondition
     /// <summary>The unreachable host is gone permanently.</summary>
     HostIsGone,
 
+    /// <summary>The member was stopped on purpose, and the reason for that no longer exists.</summary>
+    MaintenanceIsFinished,
+
     /// <summary>The cluster has never been installed.</summary>
     NotInstalled,
 

@@ -96,6 +96,12 @@ public enum EtcdFindingId
     /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>
     BackupMissing,
 
+    /// <summary>etcd authentication is enabled, and EtcdHa's client certificate has no user with the root role.</summary>
+    PermissionDenied,
+
+    /// <summary>Another EtcdHa command holds the locks of the hosts. It is running, or it was killed a moment ago.</summary>
+    HostLocked,
+
     /// <summary>A check was not requested, or does not apply in the current state.</summary>
     CheckSkipped,
 

@@ -21,8 +21,9 @@ internal static class ClusterDiagnosis
         }
 
         EtcdFinding[] unfinished = [.. UnfinishedFindings.OfRestore(advice), .. UnfinishedFindings.OfMemberChange(advice)];
-        return
+        EtcdFinding[] findings =
         [
+            .. AccessFindings.OfAuthentication(advice),
             .. QuorumFindings.OfFaultTolerance(advice),
             .. HostFindings.OfDiskSpace(advice),
 
@@ -42,6 +43,7 @@ internal static class ClusterDiagnosis
             .. BackupFindings.Of(advice),
             .. NotCheckedFindings.Of(advice),
         ];
+        return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }
 
     public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)

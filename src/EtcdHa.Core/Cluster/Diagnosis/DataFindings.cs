@@ -17,7 +17,7 @@ internal static class DataFindings
     /// <summary>Returns the database that is closest to its quota; null if no member reported a size.</summary>
     public static (long Size, long Quota, long? InUse)? Fullest(StatusFacts facts) => facts.Health.Where(h => h.DbSize is not null)
         .Select(h => ((long Size, long Quota, long?)?)(
-            h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(facts.Topology, h.Member ?? facts.Topology.Members[0]), h.DbSizeInUse))
+            h.DbSize!.Value, h.DbSizeQuota ?? QuotaOf(facts, h.Member ?? facts.Topology.Members[0]), h.DbSizeInUse))
         .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
     /// <summary>Returns the number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
@@ -35,7 +35,7 @@ internal static class DataFindings
         {
             Proposal repair = advice.Commands.Repair(row.Member!);
             yield return advice.Finding(
-                DataInconsistent, Critical, row.Name, row.Finding,
+                DataInconsistent, Critical, row.Name, "the member's data differs from that of the majority",
                 repair with { DataLoss = $"data that only {row.Name} has; its data directory is renamed, not deleted" });
         }
 
@@ -48,7 +48,8 @@ internal static class DataFindings
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
                 Proposals.Manual(
                     "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the backup "
-                    + "with the correct data. Then run Uninstall-EtcdCluster, and restore that backup with Restore-EtcdCluster.", disputed));
+                    + "with the correct data. Then run Uninstall-EtcdCluster, and restore that backup with Restore-EtcdCluster.",
+                    disputed));
         }
     }
 
@@ -58,6 +59,9 @@ internal static class DataFindings
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = Proposals.Manual(
             $"Raise {EtcdQuota.Flag} in the topology and run Install-EtcdCluster, or delete unneeded keys.");
+        Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
+        Proposal recoverLater = Proposals.Manual(
+            "Resolve the other problems first, so that all members are healthy and reachable. Then run Clear-EtcdAlarm -Recover.");
         foreach (string alarm in alarms)
         {
             Proposal clear = commands.OnHealthyCluster(
@@ -70,7 +74,7 @@ internal static class DataFindings
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             yield return advice.Finding(
                 AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes",
-                alarm == "NOSPACE" ? [recover, raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large")]
+                alarm == "NOSPACE" ? [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext]
                 : alarm == "CORRUPT" && isConsistent ? [clear]
                 : []);
         }
@@ -91,4 +95,8 @@ internal static class DataFindings
                 new Proposal("Check the disk and network latency.", "Measure-EtcdCluster"));
         }
     }
+
+    // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.
+    private static long QuotaOf(StatusFacts facts, EtcdMember member)
+        => facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);
 }

@@ -166,7 +166,7 @@ internal static class MemberFindings
     {
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, Unwanted(advice, member)]
-            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, "If the member was removed by mistake")];
+            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"If {member} should be a member")];
     }
 
     private static IEnumerable<EtcdFinding> NotInTopology(Advice advice) =>

@@ -55,6 +55,7 @@ internal static class MemberStatuses
             Role = entry is null || !view.Quorum.IsMemberListKnown ? null
                 : entry.IsLearner ? EtcdMemberRole.Learner
                 : entry.IsLeader ? EtcdMemberRole.Leader
+                : entry.Health is { StatusError.Length: > 0 } ? null
                 : EtcdMemberRole.Follower,
             Lag = entry?.Health?.RaftIndex is { } index ? leads - index : null,
             Version = entry?.Health?.Version,
@@ -83,7 +84,7 @@ internal static class MemberStatuses
             Findings = own,
             Reason = status.Reason.Length > 0 && own.All(f => f.Id != EtcdFindingId.HostInOtherCluster) ? status.Reason
                 : string.Join("; ", own.Select(f => f.Evidence)),
-            Remedy = string.Join('\n', ClusterDiagnosis.NextSteps(first)),
+            Remedy = string.Join('\n', ClusterDiagnosis.NextSteps(first).Select(step => $"{step.Description}\n{step.Command}".TrimEnd())),
         };
     }
 

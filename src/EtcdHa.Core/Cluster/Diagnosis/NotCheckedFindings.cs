@@ -31,14 +31,17 @@ internal static class NotCheckedFindings
         // An empty list of alarms is reliable only from a healthy member. If the member's disk stalls, the list is empty even if alarms
         // are active.
         foreach (EtcdQuorumMember member in facts.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving
+            && !AccessFindings.IsAuthError(m.Health?.StatusError)
             && m.Health is not ({ MemberId: not null, Healthy: true } or { Alarms.Count: > 0 })))
         {
-            string reason = member.Health is { Error.Length: > 0 } failed ? failed.Error : "the member did not return its status";
+            string reason = member.Health is { Error.Length: > 0 } failed ? failed.Error
+                : member.Health is { StatusError.Length: > 0 } refused ? refused.StatusError
+                : "the member did not return its status";
             yield return advice.Finding(CheckFailed, NotChecked, member.Name, $"alarms and the database size were not checked: {reason}");
         }
 
         foreach (EtcdDataComparison row in facts.Comparison.Where(r => r is { State: EtcdDataState.Unknown, Member: not null }
-            && facts.IsHealthy(r.Member)))
+            && facts.IsHealthy(r.Member) && !AccessFindings.IsAuthError(r.Reason)))
         {
             yield return advice.Finding(
                 CheckFailed, NotChecked, row.Name, $"the data was not compared with the other members: {row.Reason}",

@@ -47,6 +47,7 @@ internal sealed class Proposals(StatusFacts facts)
         Proposal refresh = new("Update the topology and the staging folder from the hosts.", ImportCmdlet)
         {
             Arguments = [("Refresh", true)],
+            DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
             IsPossible = facts.AreHostsSkipped || facts.Cluster.Hosts.Any(h => facts.RespondingClusterId is { } id ? h.ClusterId == id
@@ -73,9 +74,15 @@ internal sealed class Proposals(StatusFacts facts)
             IsPossible = members.Count > 0 && members.All(facts.CanChange),
         };
 
-    public Proposal Start(params IReadOnlyList<EtcdMember> members) => Require(
-        OnMembers($"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", Operate, members),
-        CanLock && !NextStartRule.Refusals(facts.View, members, NextStartRule.Refusal).Any());
+    public Proposal Start(params IReadOnlyList<EtcdMember> members)
+    {
+        Proposal start = Require(
+            OnMembers($"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", Operate, members),
+            CanLock && !NextStartRule.Refusals(facts.View, members, NextStartRule.Refusal).Any());
+        return members.Any(m => facts.HostOf(m)?.Etcd.Stopped is not null)
+            ? start.If(EtcdActionCondition.MaintenanceIsFinished, "If the maintenance is finished")
+            : start;
+    }
 
     public Proposal StartKubelet(params IReadOnlyList<EtcdMember> members) => Require(
         OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", ConfigureKubelet, members),
@@ -166,6 +173,7 @@ internal sealed class Proposals(StatusFacts facts)
 
     private bool CanJoin(EtcdMember before, EtcdMember after)
         => (AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true })
+            && facts.Comparison.All(row => row.State != EtcdDataState.NoMajority)
             && !NextStartRule.Refusals(facts.View, Topology.Members, NextStartRule.ForceNewCluster).Any();
 
     private bool CanChangeMembers(EtcdMember before, EtcdMember after)

@@ -22,6 +22,9 @@ internal sealed record HostDetails
 
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
+
+    /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
+    public EtcdRunJournal? LockHolder { get; init; }
 }
 
 /// <summary>The certificates that the API server on one control plane host uses for etcd.</summary>

@@ -40,7 +40,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
             row = row with { CertificateNotAfter = connection.CertificateNotAfter };
             Task<ReadOutcome> read = ReadAsync(connection, start, limit.Token);
-            StatusResponse? status = await LatestStatusAsync(connection, read, start, timeout, limit.Token);
+            (StatusResponse? status, string refusal) = await LatestStatusAsync(connection, read, start, timeout, limit.Token);
             ReadOutcome outcome = await read;
             cancellationToken.ThrowIfCancellationRequested();
 
@@ -48,6 +48,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 row with
                 {
                     Took = outcome.Took,
+                    StatusError = refusal,
                     HasQuorum = outcome is { Error: null, IsLearners: false } ? true : status is null ? null : false,
                 },
                 status);
@@ -236,28 +237,28 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     /// requests the status a second time, because the first answer may be outdated by then. For example, a leader that has lost its
     /// followers still reports itself as leader until an election timeout has passed.
     /// </summary>
-    private static async Task<StatusResponse?> LatestStatusAsync(
+    private static async Task<StatusOutcome> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
     {
-        StatusResponse? first = await StatusAsync(connection, cancellation);
+        StatusOutcome first = await StatusAsync(connection, cancellation);
         TimeSpan late = (timeout * 0.8) - Stopwatch.GetElapsedTime(start);
         if (late > TimeSpan.Zero)
         {
             await read.WaitAsync(late, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return read.IsCompleted ? first : await StatusAsync(connection, cancellation) ?? first;
+        return !read.IsCompleted && await StatusAsync(connection, cancellation) is { Status: not null } second ? second : first;
     }
 
-    private static async Task<StatusResponse?> StatusAsync(EtcdConnection connection, CancellationToken cancellation)
+    private static async Task<StatusOutcome> StatusAsync(EtcdConnection connection, CancellationToken cancellation)
     {
         try
         {
-            return await connection.Maintenance.StatusAsync(new StatusRequest(), cancellationToken: cancellation);
+            return new(await connection.Maintenance.StatusAsync(new StatusRequest(), cancellationToken: cancellation));
         }
         catch (Exception error) when (error is RpcException or OperationCanceledException)
         {
-            return null;
+            return new(null, error is RpcException refusal && !IsTransport(refusal) ? Text(refusal) : "");
         }
     }
 
@@ -282,7 +283,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         catch (Exception error) when (error is RpcException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return row with { Error = "Unable to fetch the alarm list" };
+            string reason = error is RpcException refusal ? Text(refusal) : ConnectionFault.TooLate;
+            return row with { Error = $"Unable to fetch the alarm list: {reason}" };
         }
     }
 
@@ -302,6 +304,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static string Text(RpcException error) => RemoteText.Clean(
         (IsTransport(error) ? "connection lost: " + error.Status.DebugException!.GetBaseException().Message : error.Status.Detail)
         .ReplaceLineEndings(" "));
+
+    private readonly record struct StatusOutcome(StatusResponse? Status, string Refusal = "");
 
     private readonly record struct ReadOutcome(
         TimeSpan Took, string? Error, bool TimedOut = false, bool ConnectionBroke = false, bool IsLearners = false);

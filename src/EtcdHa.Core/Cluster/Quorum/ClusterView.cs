@@ -80,6 +80,16 @@ internal sealed record ClusterView
     public int? DataMinor => Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.StorageVersion))
         ?? Quorum.Members.Min(m => EtcdImage.MinorOf(m.Health?.Version));
 
+    /// <summary>
+    /// etcd's error if a healthy member refuses to report its status; otherwise null. The leader and the database size are then unknown.
+    /// </summary>
+    public string? StatusRefusal => Quorum.Members
+        .Where(m => m is { ServingState: EtcdServingState.Serving, Health.StatusError.Length: > 0 })
+        .Select(m => $"etcd refuses to report the status of {m.Name}: {m.Health!.StatusError}").FirstOrDefault();
+
+    /// <summary>Whether the responding members run the same etcd version. Different versions compute different data hashes.</summary>
+    public bool HasOneVersion => Quorum.Members.Select(m => m.Health?.Version).OfType<string>().Distinct().Count() <= 1;
+
     /// <summary>The active alarms, such as NOSPACE, which blocks writes.</summary>
     public IEnumerable<string> Alarms => Quorum.Members.SelectMany(m => m.Health?.Alarms ?? []).Distinct();
 

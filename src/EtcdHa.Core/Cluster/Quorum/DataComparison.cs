@@ -39,11 +39,27 @@ internal static class DataComparison
             [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Consistent)];
         if (others.Length > 0)
         {
-            EtcdError errorId = others.All(r => r.State == EtcdDataState.Unknown)
-                ? EtcdError.DataComparisonFailed
-                : EtcdError.DataInconsistent;
-            string found = string.Join("; ", others.Select(r => $"{r.Name}: {r.Finding}"));
-            throw new EtcdClusterException(errorId, view.Quorum.Topology, found) { Subject = view.Quorum.Topology };
+            throw ErrorOf(view, others);
+        }
+    }
+
+    /// <summary>
+    /// Throws if the members' data differs in a way that a joining member would make worse. A joining member copies the leader's data,
+    /// which may be the wrong data, and then counts toward the majority that decides which data is correct.
+    /// </summary>
+    /// <param name="isReplacement">Whether the member replaces another one. A majority with the same data then stays a majority.</param>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    public static async Task RequireJoinableAsync(
+        IEtcdClusterClient health, ClusterView view, bool isReplacement, CancellationToken cancellationToken)
+    {
+        EtcdDataComparison[] blocking = !view.HasOneVersion ? [] :
+        [
+            .. (await CompareAsync(health, view, cancellationToken))
+                .Where(r => r.State == EtcdDataState.NoMajority || (r.State == EtcdDataState.Inconsistent && !isReplacement)),
+        ];
+        if (blocking.Length > 0)
+        {
+            throw ErrorOf(view, blocking);
         }
     }
 
@@ -129,6 +145,13 @@ internal static class DataComparison
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
         return [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)];
     }
+
+    private static EtcdClusterException ErrorOf(ClusterView view, EtcdDataComparison[] rows) => new(
+        rows.All(r => r.State == EtcdDataState.Unknown) ? EtcdError.DataComparisonFailed : EtcdError.DataInconsistent,
+        view.Quorum.Topology, string.Join("; ", rows.Select(r => $"{r.Name}: {r.Finding}")))
+    {
+        Subject = view.Quorum.Topology,
+    };
 
     // Finds members that do not receive new etcd revisions. For example, such members may have formed a separate, empty cluster with the
     // same cluster ID. A comparison of data hashes can miss these members, because the hashes cover only revisions that all members have.

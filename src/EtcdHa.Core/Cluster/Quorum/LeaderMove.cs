@@ -24,7 +24,8 @@ internal static class LeaderMove
         EtcdQuorumMember? leader = view.Quorum.Members.FirstOrDefault(m => m.IsLeader);
         if (leader is null)
         {
-            throw new EtcdClusterException(EtcdError.LeaderTransferFailed, topology, "there is no leader") { Subject = topology };
+            string why = view.StatusRefusal ?? "no member reports a leader";
+            throw new EtcdClusterException(EtcdError.LeaderTransferFailed, topology, why) { Subject = topology };
         }
 
         EtcdMember leaderMember = leader.Member ?? MemberAt(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));

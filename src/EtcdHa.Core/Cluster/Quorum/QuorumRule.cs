@@ -88,6 +88,7 @@ internal static class QuorumRule
                     "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
             : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
             : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
+            : view is { Leader: null, StatusRefusal: { } refusal } ? Deny(StateUnknown, refusal, "Give EtcdHa the permission first.")
             : view.Leader is null
                 ? Wait(NoStableLeader, "the members do not agree on a leader",
                     "Run Test-EtcdClusterHealth. Frequent leader changes indicate a slow disk or network.")

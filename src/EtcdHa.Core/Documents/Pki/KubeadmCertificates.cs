@@ -27,6 +27,9 @@ internal static class KubeadmCertificates
     /// <summary>The file name, without extension, of the client certificate for etcd health checks.</summary>
     public const string HealthcheckClientName = "etcd/healthcheck-client";
 
+    /// <summary>The common name of the health check client's certificate. With authentication enabled, this is its etcd user.</summary>
+    public const string HealthcheckClientUser = "kube-etcd-healthcheck-client";
+
     /// <summary>The file name, without extension, of the client certificate that the API server uses to connect to etcd.</summary>
     public const string ApiServerClientName = "apiserver-etcd-client";
 
@@ -68,7 +71,7 @@ internal static class KubeadmCertificates
             // The server certificate needs clientAuth, because etcd's gateway uses it to connect to etcd's own port (etcd#9147).
             Serving(ServerName, member, CertificateSans.Server(topology, member), rules),
             Serving(PeerName, member, CertificateSans.Peer(topology, member), rules),
-            Client(HealthcheckClientName, "kube-etcd-healthcheck-client", rules),
+            Client(HealthcheckClientName, HealthcheckClientUser, rules),
             Client(ApiServerClientName, "kube-apiserver-etcd-client", rules),
         ];
     }

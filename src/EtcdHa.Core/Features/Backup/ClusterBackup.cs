@@ -222,7 +222,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         ];
         if (able.Length == 0)
         {
-            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("etcd does not answer"));
+            string why = view.StatusRefusal ?? string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("no member reported its status"));
             throw new EtcdClusterException(EtcdError.SnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 

@@ -25,7 +25,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         EtcdQuorumMember? found = view.Find(member);
         if (found?.Health?.DbSize is not { } size)
         {
-            string why = found?.Reason ?? "the member is not in the cluster's member list";
+            string why = view.StatusRefusal ?? found?.Reason ?? "the member is not in the cluster's member list";
             throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, member.Name, why) { Subject = member };
         }
 
@@ -37,7 +37,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             SizeBefore = size,
             SizeAfter = size,
             InUse = found.Health.DbSizeInUse,
-            Quota = QuotaOf(view.Hosts.GetValueOrDefault(member.Name)) ?? found.Health.DbSizeQuota,
+            Quota = view.Hosts.GetValueOrDefault(member.Name)?.Quota ?? found.Health.DbSizeQuota,
         };
     }
 
@@ -160,10 +160,4 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             };
         }
     }
-
-    private static long? QuotaOf(HostEtcd? host) => host is not { Own: [{ } etcd] } ? null
-        : !long.TryParse(etcd.Settings["quota-backend-bytes"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long quota)
-            || quota == 0 ? EtcdQuota.Default
-        : quota < 0 ? long.MaxValue
-        : quota;
 }

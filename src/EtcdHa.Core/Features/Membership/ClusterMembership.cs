@@ -57,6 +57,11 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             cancellationToken),
         RequireVersionAsync(cancellationToken));
 
+    /// <inheritdoc cref="DataComparison.RequireJoinableAsync"/>
+    public async Task RequireJoinableDataAsync(bool isReplacement, CancellationToken cancellationToken)
+        => await DataComparison.RequireJoinableAsync(
+            context.Etcd, await context.ObserveAsync([], cancellationToken), isReplacement, cancellationToken);
+
     /// <summary>
     /// Checks that the member can be installed on its host. Computes the installation plan without running it, and reports any problem that
     /// planning finds.

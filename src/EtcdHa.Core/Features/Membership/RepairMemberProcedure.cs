@@ -80,7 +80,11 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
                 .When(!SkipSnapshot && !state.IsStarted),
             RecordChange(FinishCommand(joining.Member)) with
             {
-                Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync],
+                Preconditions = state.IsStarted ? [] :
+                [
+                    joining.RequireSafeJoinAsync, joining.RequireSameCaAsync,
+                    token => joining.RequireJoinableDataAsync(isReplacement: true, token),
+                ],
             },
             .. state.IsStarted ? [] : replace,
             .. Join(joining, state.IsStarted),

@@ -13,7 +13,7 @@ internal static class ErrorAdvice
         is BootstrapRefused or MemberDataMissing or HostBelongsToOtherCluster or HostIdentityMismatch or RestoreUnfinished
         or OperationUnfinished or RemovalBreaksQuorum or PlanBreaksQuorum or QuorumAtRisk or ClusterUnhealthy or DataInconsistent
         or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
-        or SurvivorDataMissing or CaRotationClusterUnhealthy;
+        or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown;
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {

@@ -25,6 +25,9 @@ internal sealed record StatusOptions
 
     public bool SkipsHosts { get; init; }
 
+    /// <summary>Whether to ignore the hosts' locks, because the command that asks for the diagnosis may hold them itself.</summary>
+    public bool IgnoresLocks { get; init; }
+
     /// <summary>Whether to check the scheduled backups and the API servers' certificates, which no recovery depends on.</summary>
     public bool ChecksBackupsAndControlPlane { get; init; }
 

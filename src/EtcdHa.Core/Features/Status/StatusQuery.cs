@@ -9,6 +9,7 @@ using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Status;
@@ -130,13 +131,20 @@ internal sealed class StatusQuery : IAsyncDisposable
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(_topology, member);
         HostQuery<long?> size = DataDirectoryState.SizeQuery(_topology);
         HostQuery<long?> free = FreeSpaceQuery(_topology.DataDirectory);
+        HostQuery<EtcdRunJournal?> holder = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(_options.HostTimeout);
         try
         {
-            HostAnswer answer = await (await _hosts.OpenAsync(member, limit.Token)).QueryAsync([host, data, size, free], limit.Token);
-            _details[member.Name] =
-                new() { FreeBytes = answer.Of(free), DatabaseSize = answer.Of(size), WrittenAt = answer.Of(data).WrittenAt };
+            HostSession session = await _hosts.OpenAsync(member, limit.Token);
+            HostAnswer answer = await session.QueryAsync([host, data, size, free, holder], limit.Token);
+            _details[member.Name] = new()
+            {
+                FreeBytes = answer.Of(free),
+                DatabaseSize = answer.Of(size),
+                WrittenAt = answer.Of(data).WrittenAt,
+                LockHolder = _options.IgnoresLocks ? null : answer.Of(holder),
+            };
             return answer.Of(host);
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
@@ -173,7 +181,7 @@ internal sealed class StatusQuery : IAsyncDisposable
 
     // Compares the data of the healthy members, unless they run different etcd versions, which compute different hashes.
     private Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(StatusFacts facts, CancellationToken cancellationToken)
-        => !facts.HasQuorum || facts.Quorum.Members.Select(m => m.Health?.Version).OfType<string>().Distinct().Count() > 1
+        => !facts.HasQuorum || !facts.View.HasOneVersion
             ? Task.FromResult<IReadOnlyList<EtcdDataComparison>>([])
             : OrAsync(
                 DataComparison.CompareAsync(_etcd, facts.View, cancellationToken),

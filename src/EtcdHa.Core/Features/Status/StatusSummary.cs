@@ -22,14 +22,20 @@ internal static class StatusSummary
     /// <summary>Returns recommended actions as a list. Each item has the description, the data loss and the command.</summary>
     public static IEnumerable<string> Steps(IEnumerable<EtcdAction> actions) => actions.SelectMany(action => (string?[])
     [
-        $"  - {action.Description}{(action.DataLoss.Length > 0 ? $" You lose {action.DataLoss}." : "")}",
+        $"  - {WithDataLoss(action)}",
         action.Command.Length > 0 ? $"      {action.Command}" : null,
     ]).OfType<string>();
+
+    /// <summary>Returns a recommended action in one line, with the description, the data loss and the command.</summary>
+    public static string Line(EtcdAction action) => $"{WithDataLoss(action)} {action.Command}".TrimEnd();
 
     /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
     public static string Quorum(EtcdQuorum quorum)
         => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
+
+    private static string WithDataLoss(EtcdAction action)
+        => $"{action.Description}{(action.DataLoss.Length > 0 ? $" You lose {action.DataLoss}." : "")}";
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [

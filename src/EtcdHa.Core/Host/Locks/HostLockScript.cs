@@ -47,11 +47,16 @@ internal static class HostLockScript
     /// <summary>
     /// The read-only script that prints the host's lock file and the EtcdHa commands recorded in the host's journal, newest last.
     /// </summary>
-    public static string ReadJournal => Functions + """
+    public static string ReadJournal => ReadHolder + """
+        for file in /var/lib/etcdha/runs/* "$journal"; do print_file journal "$file"; done
+
+        """;
+
+    /// <summary>The read-only script that prints the host's lock file.</summary>
+    public static string ReadHolder => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
         print_holder
-        for file in /var/lib/etcdha/runs/* "$journal"; do print_file journal "$file"; done
 
         """;
 

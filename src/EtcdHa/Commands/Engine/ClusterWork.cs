@@ -220,7 +220,7 @@ internal sealed class ClusterWork(
     {
         if (error is EtcdHaException own && ErrorAdvice.Applies(own))
         {
-            ErrorAdvice.Add(own, await Reader(new()).ReadAsync(current, stagingPath, cancellationToken));
+            ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).ReadAsync(current, stagingPath, cancellationToken));
         }
     }
 

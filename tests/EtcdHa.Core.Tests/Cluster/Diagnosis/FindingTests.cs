@@ -55,8 +55,9 @@ public sealed class FindingTests
     {
         EtcdFinding finding = Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown), Degraded);
 
-        Assert.Equal(CheckFailed, finding.Id);
+        Assert.Equal(PermissionDenied, finding.Id);
         Wording.Mentions(finding.Evidence, "etcdserver: permission denied");
+        Wording.Mentions(Assert.Single(finding.Actions).Description, "user grant-role kube-etcd-healthcheck-client root");
     }
 
     [Fact]
@@ -73,6 +74,58 @@ public sealed class FindingTests
     public void D1_Without_a_majority_no_command_is_recommended_that_discards_data() => Assert.All(
         Problem(Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority), AtRisk).Actions,
         action => Assert.Empty(action.Command));
+
+    [Fact]
+    public void D1_Without_a_majority_no_member_is_repaired_because_its_copy_would_decide_which_data_wins()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] });
+
+        Assert.All(status.NextSteps, step => Assert.Empty(step.Command));
+    }
+
+    [Fact]
+    public void Data_of_another_cluster_ID_is_not_replaced_without_a_question_if_its_age_is_unknown()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
+
+        Assert.Equal(EtcdActionCondition.None, Repair(facts).Condition);
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, Repair(facts with { Comparison = [] }).Condition);
+
+        static EtcdAction Repair(StatusFacts facts) => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
+    }
+
+    [Fact]
+    public void A_member_that_was_stopped_on_purpose_is_started_only_after_a_question() => Assert.Equal(
+        EtcdActionCondition.MaintenanceIsFinished, Assert.Single(ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Stopped }]))).NextSteps).Condition);
+
+    [Fact]
+    public void A_refresh_states_that_it_loses_the_edits_of_the_topology()
+    {
+        EtcdAction first = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Removed, Data.Empty, Pod.NoManifest)]))).NextSteps[0];
+
+        Assert.Equal("Import-EtcdCluster", first.Cmdlet);
+        Assert.NotEmpty(first.DataLoss);
+    }
+
+    [Fact]
+    public void The_quota_is_that_of_the_running_etcd_and_not_that_of_the_topology()
+    {
+        StatusFacts facts = WithLastHost(
+            WithHealth(Healthy, health => health with { DbSize = 900, DbSizeInUse = 900 }),
+            h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", "    - etcd\n    - --quota-backend-bytes=1000\n") });
+
+        Assert.Equal(DatabaseNearQuota, Problem(facts, Degraded).Id);
+    }
+
+    [Fact]
+    public void An_alarm_that_cannot_be_cleared_yet_says_what_must_happen_first()
+    {
+        StatusFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
+
+        Wording.Mentions(ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description, "Clear-EtcdAlarm -Recover");
+    }
 
     [Theory]
     [InlineData(-1, CertificateExpired, AtRisk)]
@@ -185,8 +238,15 @@ public sealed class FindingTests
 
     private static StatusFacts Compared(params EtcdDataState[] states) => Healthy with
     {
-        Comparison = [.. Healthy.Comparison.Zip(states, (row, state) => row with { State = state, Reason = "etcdserver: permission denied" })],
+        Comparison = [.. Healthy.Comparison.Zip(states, (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
     };
+
+    private static StatusFacts WithHealth(StatusFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
+        => new(facts.View with { Quorum = facts.Quorum with { Members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })] } }, facts.Cluster)
+        {
+            Details = facts.Details,
+            Comparison = facts.Comparison,
+        };
 
     private static StatusFacts WithLastHost(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
         => new(facts.View, facts.Cluster with { Hosts = [.. facts.Cluster.Hosts.SkipLast(1), change(facts.Cluster.Hosts[^1])] })

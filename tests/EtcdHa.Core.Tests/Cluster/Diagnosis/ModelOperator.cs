@@ -13,7 +13,7 @@ internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
     /// <summary>Checks whether the condition of an action is true.</summary>
     public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
     {
-        EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted => true,
+        EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,
         EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
         EtcdActionCondition.HostIsGone => !hostsReturn,
         EtcdActionCondition.ProblemPersists => model.Indexes.All(i => !model.Hosts[i].IsReachable || model.Hosts[i].Data != model.Expected

@@ -92,7 +92,8 @@ public sealed class EtcdGenerationTests : IDisposable
             [ScriptedEtcd.Alarm] = StatusCode.Internal,
         });
 
-        Assert.Equal((false, "Unable to fetch the alarm list"), (row.Healthy, row.Error));
+        Assert.False(row.Healthy);
+        Assert.Matches("^Unable to fetch the alarm list: .+", row.Error);
     }
 
     [Fact]

@@ -48,7 +48,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         return Condition switch
         {
-            "None" => true,
+            "None" or "MaintenanceIsFinished" => true,
             "HostIsGone" => hosts.Contains(gone),
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,

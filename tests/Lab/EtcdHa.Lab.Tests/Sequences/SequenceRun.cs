@@ -179,8 +179,12 @@ internal sealed partial class SequenceRun : IDisposable
             }
 
             ViolationException.ThrowIf(followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
+            Observation before = Now;
             CommandResult result = Execute(new(Step.Recover), () => next.Command);
-            ViolationException.ThrowIf(result.IsRefused, "f", $"the advised command was {result}: {next}");
+
+            // A member can recover by itself between the advice and the command. The command is then right to refuse.
+            bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null);
+            ViolationException.ThrowIf(result.IsRefused && !hasRecovered, "f", $"the advised command was {result}: {next}");
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
         }

@@ -1,0 +1,39 @@
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.Locks;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Diagnoses what keeps EtcdHa's commands from working on a cluster: etcd's authentication, and the locks of the hosts.</summary>
+internal static class AccessFindings
+{
+    // etcd returns most of these errors with the gRPC code Unknown, so only their text identifies them (server/auth/store.go).
+    private static readonly string[] AuthErrors = ["permission denied", "user not found", "user name not found", "user name is empty"];
+
+    /// <summary>Checks whether an error from etcd means that the client's user is missing or lacks the root role.</summary>
+    public static bool IsAuthError(string? error) => AuthErrors.Any(words => error?.Contains(words, StringComparison.Ordinal) == true);
+
+    public static IEnumerable<EtcdFinding> OfAuthentication(Advice advice)
+    {
+        const string User = KubeadmCertificates.HealthcheckClientUser;
+        StatusFacts facts = advice.Facts;
+        return facts.Health.Select(h => h.StatusError).Concat(facts.Comparison.Select(row => row.Reason)).Where(IsAuthError).Take(1).Select(
+            error => advice.Finding(
+                PermissionDenied, Warning, null,
+                $"etcd authentication is enabled, and etcd refuses maintenance requests from the user {User}: {error}",
+                Proposals.Manual(
+                    $"As etcd's root user, run 'etcdctl user add {User} --no-password' if the user does not exist, and then "
+                    + $"'etcdctl user grant-role {User} root'.")));
+    }
+
+    /// <param name="others">The other findings. A lock is a problem only if it would block a command that they recommend.</param>
+    public static IEnumerable<EtcdFinding> OfLocks(Advice advice, IEnumerable<EtcdFinding> others) =>
+        from holder in advice.Facts.Details.Values.Select(details => details.LockHolder).OfType<EtcdRunJournal>().Take(1)
+        select advice.Finding(
+            HostLocked, ClusterDiagnosis.NextSteps(others).Any(step => step.Cmdlet.Length > 0) ? Warning : Info, null,
+            $"the hosts are locked by {RunText.Describe(holder)}",
+            Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
+            new Proposal("Remove the locks.", "Unlock-EtcdHost")
+                .If(EtcdActionCondition.ProblemPersists, "If the command is no longer running and its locks remain"));
+}

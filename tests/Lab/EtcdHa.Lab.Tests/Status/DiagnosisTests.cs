@@ -1,0 +1,74 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>States that the random sequences do not reach, and that need a cluster of their own.</summary>
+[Collection<OwnCluster>]
+public sealed class DiagnosisTests(OwnClusters clusters)
+{
+    [LabFact]
+    public void D12_F07_With_authentication_enabled_every_command_quotes_etcd_and_the_advice_resolves_it()
+    {
+        const string EtcdsError = "(auth|etcdserver): (user (name )?not found|permission denied)";
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Array.ForEach(["user add root:secret", "user grant-role root root", "auth enable"], command => Ask(folder, command));
+
+        EtcdFinding finding = Assert.Single(Status(folder).Findings, f => f.IsProblem);
+        Assert.Equal(EtcdFindingId.PermissionDenied, finding.Id);
+        Assert.Matches(EtcdsError, finding.Evidence);
+        Assert.All(folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Null(member.Role));
+        Assert.All(
+            ["Move-EtcdLeader", "Backup-EtcdCluster ./backups", "Restart-EtcdMember -Member infra1", "Optimize-EtcdDatabase", "Add-EtcdMember infra3=10.0.0.9"],
+            command => Assert.Matches(EtcdsError, $"{folder.Run($"T | {command}").Errors[0]}"));
+
+        foreach (string advised in finding.Actions[0].Description.Split('\'').Where(text => text.StartsWith("etcdctl user", StringComparison.Ordinal)))
+        {
+            Ask(folder, "--user root:secret" + advised["etcdctl".Length..]);
+        }
+
+        Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
+    }
+
+    [LabFact]
+    [Soak]
+    public void D1_No_member_joins_while_the_others_have_different_data_and_no_majority()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Create(clusters.Reset());
+        folder.Succeed("""
+            $t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('experimental-initial-corrupt-check=false')
+            $t | Export-EtcdTopology ./etcd.yaml -Force; T | Install-EtcdCluster -SkipHostCheck
+            """);
+        Ask(folder, "put fault value-right");
+        folder.Succeed("T | Stop-EtcdMember -Member infra1");
+        hosts[1].Root("sed -i s/value-right/value-wrong/g /var/lib/etcd/member/snap/db");
+        Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra1"));
+        Assert.Equal("DataInconsistent", folder.ErrorOf("T | Add-EtcdMember infra3=10.0.0.9 -WhatIf"));
+        MemberData.LoseData(hosts[2]);
+        LabClock.Poll(30, () => Status(folder), status => status.Healthy == 2);
+
+        Assert.All(Status(folder).NextSteps, step => Assert.Empty(step.Command));
+        Assert.Equal("DataInconsistent", folder.ErrorOf("T | Repair-EtcdMember -Member infra2 -WhatIf"));
+    }
+
+    [LabFact]
+    public void The_locks_of_a_killed_command_are_reported_with_the_command_that_removes_them()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        folder.RunAndKill("T | Restart-EtcdMember", LabEnvironment.Hosts()[2], "[ -e /run/etcdha/lock ]");
+
+        EtcdFinding finding = Assert.Single(Status(folder).Findings, f => f.Id == EtcdFindingId.HostLocked);
+        Assert.Contains("Restart-EtcdMember", finding.Evidence, StringComparison.Ordinal);
+        folder.Succeed(finding.Actions[^1].Command);
+
+        Assert.DoesNotContain(Status(folder).Findings, f => f.Id == EtcdFindingId.HostLocked);
+    }
+
+    private static EtcdClusterStatus Status(OperatorFolder folder) => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+
+    private static void Ask(OperatorFolder folder, string command)
+    {
+        LabHost host = LabEnvironment.Hosts()[0];
+        Etcdctl.Run(host, folder.Succeed("T").As<EtcdTopology>().Single(), $"https://{host.Address}:2379", command);
+    }
+}
