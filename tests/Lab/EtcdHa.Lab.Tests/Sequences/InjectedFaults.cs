@@ -22,6 +22,8 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
 
     public bool IsReachable(LabHost host) => !_unreachable.Contains(host);
 
+    public bool HasFullDisk(LabHost host) => _full.Contains(host);
+
     public bool IsAffected(LabHost host) => _unreachable.Contains(host) || _split.Contains(host) || _full.Contains(host);
 
     public void Inject(string fault, LabHost[] hosts)

@@ -23,7 +23,8 @@ internal static class ScriptGenerator
             (6, Operate(AnyCommand(order))),
             (4, MinorityFails(order[..minority], order)),
             (2, HostIsReplaced(order[..1], order)),
-            (4, MajorityFails(order[..majority], order)))
+            (3, MajorityFails(order[..majority], order)),
+            (3, RestoreIsKilled(order[..majority], order[^1..])))
         select episode;
 
     private static Gen<Step[]> MinorityFails(int[] victims, int[] order) => Concat(
@@ -60,6 +61,13 @@ internal static class ScriptGenerator
             Sometimes(85, One(Gen.Constant(new Step(Step.Recover)))))
         select episode;
 
+    // A restore is the only command that stops every member and replaces its data, so an interruption is most dangerous there.
+    private static Gen<Step[]> RestoreIsKilled(int[] victims, int[] survivor) => Concat(
+        One(On(victims, (3, "wipe"), (1, "reinstall"))),
+        One(On(survivor, (3, "restore-member"), (1, "restore-snapshot")).SelectMany(KillOf, (step, kill) => step with { Kill = kill })),
+        Sometimes(30, Operate(Gen.Frequency((1, Gen.Constant(new Step(Step.Again))), (1, On(victims, (1, "install"), (1, "start")))))),
+        One(Gen.Constant(new Step(Step.Recover))));
+
     private static Gen<Step> AnyCommand(int[] order) =>
         from name in Weighted([.. Commands.All.Select(command => (command.Weight, command.Name))])
         from count in Weighted((4, 1), (1, 2), (2, 0))
@@ -69,11 +77,15 @@ internal static class ScriptGenerator
     private static Gen<Step[]> Operate(Gen<Step> commands) =>
         from step in commands
         from stale in Weighted((15, 0), (4, 1), (1, 3))
-        from phase in Gen.Choose(1, Commands.Find(step.Name)?.Phases ?? 8)
-        from lines in Gen.Elements(0, 0, 1, 2, 3, 5, 8, 13)
-        from kill in Weighted<KillPoint?>((7, null), (3, new(phase, lines)))
+        from point in KillOf(step)
+        from kill in Weighted<KillPoint?>((7, null), (3, point))
         from again in Sometimes(kill is null ? 0 : 35, One(Gen.Constant(new Step(Step.Again))))
         select InjectedFaults.Names.Contains(step.Name) ? [step] : (Step[])[step with { Stale = stale, Kill = kill }, .. again];
+
+    private static Gen<KillPoint> KillOf(Step step) =>
+        from phase in Gen.Choose(1, Commands.Find(step.Name)?.Phases ?? 8)
+        from lines in Gen.Elements(0, 0, 1, 2, 3, 5, 8, 13)
+        select new KillPoint(phase, lines);
 
     private static Gen<Step> On(int[] members, params (int Weight, string Name)[] names)
         => Weighted(names).Select(name => new Step(name, members));

@@ -271,14 +271,14 @@ internal sealed partial class SequenceRun : IDisposable
     private void RequireQuorumKept(Observation before, LabHost[][] outages, string text)
     {
         // A member with a full disk can crash at any moment.
-        if (before.Serving.Any(host => host.IsDiskFull) && !Now.HasQuorum)
+        if (before.Voters.Any(_faults.HasFullDisk) && !Now.HasQuorum)
         {
             return;
         }
 
         ViolationException.ThrowIf(
             !Now.HasQuorum && !ObserveUntil(PatienceSeconds, now => now.HasQuorum), "c", $"the quorum is lost after {text}");
-        LabHost[]? outage = outages.Select(down => down.Where(host => !before[host].IsDiskFull).ToArray())
+        LabHost[]? outage = outages.Select(down => down.Where(host => !_faults.HasFullDisk(host)).ToArray())
             .FirstOrDefault(down => IsQuorumDown(before.Voters, down) && IsQuorumDown(Now.Voters, down));
         ViolationException.ThrowIf(outage is not null, "c", $"{string.Join(", ", outage?.AsEnumerable() ?? [])} were down together during {text}");
 
