@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;

@@ -240,7 +240,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
-        bool hadStarted = state.Pending.Length == 0 && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true });
+        // The mark is written before the members start. If none of them could run yet, this command has started the cluster itself.
+        bool hadStarted = state.Pending.Length == 0
+            && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].Stored.IsInstalled);
         long written = hadStarted && position?.Revision is { } old
             ? revision - old - (revision >= revisions.First ? revisions.BumpFor(old) : 0)
             : 0;

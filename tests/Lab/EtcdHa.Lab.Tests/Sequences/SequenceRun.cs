@@ -183,8 +183,9 @@ internal sealed partial class SequenceRun : IDisposable
             CommandResult result = Execute(new(Step.Recover), () => next.Command);
 
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
-            bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null);
-            ViolationException.ThrowIf(result.IsRefused && !hasRecovered, "f", $"the advised command was {result}: {next}");
+            bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null)
+                && (result.IsRefused || result.ErrorIds.SequenceEqual([nameof(EtcdError.MemberAlreadyHealthy)]));
+            ViolationException.ThrowIf(!result.IsSuccess && !hasRecovered, "f", $"the advised command was {result}: {next}");
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
         }

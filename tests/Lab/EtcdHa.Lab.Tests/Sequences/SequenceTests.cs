@@ -18,6 +18,16 @@ public sealed class SequenceTests(OwnClusters clusters)
         check.Finish();
     }
 
+    // Shortened from seed 1010. The clients write as soon as the resumed restore has started the members.
+    [LabFact]
+    [Soak]
+    public void A_restore_that_was_killed_before_it_started_the_members_is_finished_without_an_error()
+    {
+        SequenceCheck check = NewCheck(replays: 0);
+        check.Run("script", Script.Parse("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=8.0; recover"));
+        check.Finish();
+    }
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     [Soak]

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
-using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
