@@ -113,8 +113,10 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable key = Damage("server.key");
         using IDisposable slow = Slow("mv", "*/etcd/server.*", 4);
         Stop(Copy, () => Wait("sleep 4$"));
-        RequireGone("^sleep 4$");
+
+        // Each rename sleeps, so the absence of a sleep proves nothing until the stage is gone.
         RequireNoStage();
+        RequireGone("^sleep 4$");
         slow.Dispose();
         Assert.All(Run<EtcdFileCheck>($"$topology | Test-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
     }
@@ -133,14 +135,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     private void Wait(string process) => Host.Root($"until pgrep -f '^{process}' > /dev/null; do sleep 0.05; done");
 
     private static void Eventually(Func<bool> condition, string otherwise, Func<string>? details = null)
-    {
-        for (int i = 0; i < 600 && !condition(); i++)
-        {
-            Thread.Sleep(100);
-        }
-
-        Assert.True(condition(), otherwise + "\n" + details?.Invoke());
-    }
+        => Assert.True(LabClock.Poll(60, condition, holds => holds), otherwise + "\n" + details?.Invoke());
 
     private IDisposable Damage(string file = "server.crt") => Host.Plant(
         $"cp -p /etc/kubernetes/pki/etcd/{file} /run/lab-{file}; printf damaged > /etc/kubernetes/pki/etcd/{file}",
