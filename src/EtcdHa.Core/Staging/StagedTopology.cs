@@ -118,8 +118,10 @@ internal static class StagedTopology
         => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);
 
     /// <summary>
-    /// Returns whether two topologies describe the same cluster, which means that they share at least one member address.
+    /// Returns whether two topologies describe the same cluster, which means that they have the same cluster ID or share at least one
+    /// member address. The cluster ID matters after all hosts were lost and the operator has put new addresses in the topology.
     /// </summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
-        => copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
+        => (copy.ClusterId is not null && copy.ClusterId == topology.ClusterId)
+            || copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
 }

@@ -32,4 +32,7 @@ public enum EtcdActionCondition
 
     /// <summary>The problem has not gone away, although the earlier actions of the finding were tried.</summary>
     ProblemPersists,
+
+    /// <summary>The snapshot was taken from this cluster, before all of its members got new addresses.</summary>
+    SnapshotIsOfThisCluster,
 }

@@ -18,7 +18,11 @@ internal static class AccessFindings
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
         StatusFacts facts = advice.Facts;
-        return facts.Health.Select(h => h.StatusError).Concat(facts.Comparison.Select(row => row.Reason)).Where(IsAuthError).Take(1).Select(
+
+        // The reason of an unhealthy member can quote its log, where "permission denied" refers to a file.
+        IEnumerable<string> refusals = facts.Comparison.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
+            .Select(row => row.Reason);
+        return facts.Health.Select(h => h.StatusError).Concat(refusals).Where(IsAuthError).Take(1).Select(
             error => advice.Finding(
                 PermissionDenied, Warning, null,
                 $"etcd authentication is enabled, and etcd refuses maintenance requests from the user {User}: {error}",

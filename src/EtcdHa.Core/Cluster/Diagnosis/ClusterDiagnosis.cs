@@ -41,7 +41,7 @@ internal static class ClusterDiagnosis
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpiring),
             .. CertificateFindings.OfControlPlane(advice),
             .. BackupFindings.Of(advice),
-            .. NotCheckedFindings.Of(advice),
+            .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];
         return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }

@@ -64,7 +64,7 @@ internal static class RestoreAdvice
                 .Select(s => (OfSnapshot(advice, s), (DataPosition?)DataPosition.Of(s))),
         ];
         long? newest = sources.Max(s => s.Position?.Revision);
-        return sources.Length == 0 ? [OfUnknownSnapshot(advice)]
+        return sources.Length == 0 ? OfEarlierAddresses(advice).DefaultIfEmpty(OfUnknownSnapshot(advice))
             : sources.OrderByDescending(s => (s.Position?.Revision, s.Position?.Index))
                 .Select(s => s.Restore with { DataLoss = s.Restore.DataLoss + RevisionRange(s.Position?.Revision, newest) });
     }
@@ -83,6 +83,15 @@ internal static class RestoreAdvice
         Proposal restore = OfFile(advice, $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}.", snapshot.Path);
         return snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
     }
+
+    // After all hosts were replaced, only the member names link a snapshot to the cluster. Other clusters may use the same names.
+    private static IEnumerable<Proposal> OfEarlierAddresses(Advice advice) =>
+        from snapshot in advice.Facts.Snapshots
+        where snapshot.Members.Any(old => advice.Facts.Topology.Members.Any(m => m.Name == old.Name))
+        orderby DataPosition.Of(snapshot).Revision descending
+        select OfSnapshot(advice, snapshot).With("AllowForeignSnapshot", true).If(
+            EtcdActionCondition.SnapshotIsOfThisCluster,
+            $"If this cluster had the peer URLs {string.Join(", ", snapshot.Members.SelectMany(m => m.PeerUrls))} earlier");
 
     private static Proposal OfUnknownSnapshot(Advice advice) => OfFile(
         advice,

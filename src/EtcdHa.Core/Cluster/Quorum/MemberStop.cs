@@ -61,7 +61,8 @@ internal static class MemberStop
 
     /// <summary>
     /// Starts a stopped member by moving its manifest back into the static pod folder. Then waits until the member is healthy, which shows
-    /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits.
+    /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits. Without a quorum, no
+    /// member can be healthy, so the method verifies instead that etcd stays running.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
@@ -85,6 +86,10 @@ internal static class MemberStop
         }
 
         await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
+        if (!permit.CanBecomeHealthy)
+        {
+            await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
+        }
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
@@ -49,6 +50,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         ClusterView view =
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+        await RequireHealthyAsync(view, startable, cancellationToken);
 
         // If the cluster had no quorum before the members were started, check now that they have the same data as the other members. If the
         // cluster had a quorum, the quorum guard has already made this comparison.
@@ -58,5 +60,26 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         }
 
         Array.ForEach(await Context.StatusOfAsync(view, startable, cancellationToken), Context.Events.Detail);
+    }
+
+    private async Task RequireHealthyAsync(ClusterView view, EtcdMember[] started, CancellationToken cancellationToken)
+    {
+        EtcdQuorumMember[] unhealthy = [.. started.Select(view.Find).OfType<EtcdQuorumMember>().Where(m => !ClusterView.IsHealthy(m))];
+        if (unhealthy.Length == 0)
+        {
+            return;
+        }
+
+        string names = string.Join(", ", unhealthy.Select(m => m.Name));
+        if (view.Quorum.HasQuorum != true)
+        {
+            Context.Events.Warning($"etcd is running on {names}, but the cluster has no quorum yet. "
+                + $"For the next step, run: {CommandText.For(Topology, "Get-EtcdCluster")}");
+            return;
+        }
+
+        string why = await new UnhealthyReasons(Context.Hosts).OfAsync(
+            Topology, unhealthy.Select(m => m.Health).OfType<EtcdEndpointHealth>(), cancellationToken);
+        throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, names, Context.Settings.HealthTimeout.TotalSeconds, why);
     }
 }

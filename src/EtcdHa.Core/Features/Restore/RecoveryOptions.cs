@@ -16,11 +16,9 @@ internal static class RecoveryOptions
         bool isHealthy = facts.HasQuorum && facts.Topology.Members.All(m => facts.StatusOf(m).State == EtcdMemberState.Healthy);
         IEnumerable<EtcdFinding> findings = ClusterDiagnosis.Of(facts)
             .Where(f => f.Severity == EtcdFindingSeverity.Critical || (!isHealthy && f.Severity == EtcdFindingSeverity.Warning));
-        return
-        [
-            .. ClusterDiagnosis.NextSteps(findings).Select((action, index) => Of(facts, action, timeOf) with { Number = index + 1 }),
-            .. facts.HasQuorum ? [] : Unusable(facts),
-        ];
+        EtcdRecoveryOption[] options =
+            [.. ClusterDiagnosis.NextSteps(findings).Select((action, index) => Of(facts, action, timeOf) with { Number = index + 1 })];
+        return [.. options, .. facts.HasQuorum ? [] : Unusable(facts, options)];
     }
 
     private static EtcdRecoveryOption Of(StatusFacts facts, EtcdAction action, Func<EtcdSnapshot, DateTimeOffset?> timeOf)
@@ -52,12 +50,12 @@ internal static class RecoveryOptions
         };
     }
 
-    private static IEnumerable<EtcdRecoveryOption> Unusable(StatusFacts facts) =>
+    private static IEnumerable<EtcdRecoveryOption> Unusable(StatusFacts facts, EtcdRecoveryOption[] options) =>
     [
         .. facts.Cluster.Hosts.Except(RestoreAdvice.Survivors(facts)).Select(host => OfMembers(facts, [host.Member])),
         .. from snapshot in facts.Snapshots
            let why = RestoreRule.WhyForeign(snapshot, facts.Topology)
-           where why is not null
+           where why is not null && options.All(option => option.Source != snapshot.Path)
            select OfMembers(facts, []) with { Source = snapshot.Path, AvailableData = why },
     ];
 

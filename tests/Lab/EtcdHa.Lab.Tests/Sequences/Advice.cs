@@ -41,6 +41,9 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
 {
     public bool IsProblem => Severity is "Warning" or "Critical";
 
+    /// <summary>Whether this is the manual task that must precede a restore if half of the hosts are gone.</summary>
+    public bool AsksForNewHosts => Evidence.Contains(" / Set up new hosts for ", StringComparison.Ordinal);
+
     /// <summary>Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.</summary>
     /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
     public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited)
@@ -48,7 +51,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         return Condition switch
         {
-            "None" or "MaintenanceIsFinished" => true,
+            "None" or "MaintenanceIsFinished" or "SnapshotIsOfThisCluster" => true,
             "HostIsGone" => hosts.Contains(gone),
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,

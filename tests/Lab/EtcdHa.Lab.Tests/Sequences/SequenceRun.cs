@@ -164,7 +164,8 @@ internal sealed partial class SequenceRun : IDisposable
         {
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
             _transcript.AddRange(actions.Select(action => action.ToString()));
-            AdvisedAction? next = actions.FirstOrDefault(action => action.Command.Length > 0 && (action.IsProblem || !IsHealthy(Now))
+            AdvisedAction? next = actions.FirstOrDefault(action => (action.Command.Length > 0 || action.AsksForNewHosts)
+                && (action.IsProblem || !IsHealthy(Now))
                 && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited));
             if (next is null)
             {
@@ -179,6 +180,12 @@ internal sealed partial class SequenceRun : IDisposable
             }
 
             ViolationException.ThrowIf(followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
+            if (next.AsksForNewHosts)
+            {
+                followed.Add(ReplaceLostHost());
+                continue;
+            }
+
             Observation before = Now;
             CommandResult result = Execute(new(Step.Recover), () => next.Command);
 
@@ -189,6 +196,16 @@ internal sealed partial class SequenceRun : IDisposable
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
         }
+    }
+
+    // Edits the topology file as an operator would. The only host that never returns is that of the second cluster.
+    private string ReplaceLostHost()
+    {
+        LabHost free = FreeHosts()[0];
+        _faults.Reinstall(free);
+        _workstation.ChangeAddress(_faults.SecondCluster!.Host, free);
+        Observe();
+        return $"new host {free}";
     }
 
     private string RunCommand(Command command, Step step, int number)

@@ -22,11 +22,14 @@ public sealed class SequenceTests(OwnClusters clusters)
     [LabFact]
     [Soak]
     public void A_restore_that_was_killed_before_it_started_the_members_is_finished_without_an_error()
-    {
-        SequenceCheck check = NewCheck(replays: 0);
-        check.Run("script", Script.Parse("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=8.0; recover"));
-        check.Finish();
-    }
+        => Replay("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=8.0; recover");
+
+    // Shortened from seeds 2007 and 2009.
+    [LabTheory]
+    [Soak]
+    [InlineData("cluster 3 3.5.30 ca-key; remove 0; reuse 0; recover")]
+    [InlineData("cluster 1 3.5.30 no-ca-key; reuse 0; recover")]
+    public void A_cluster_that_lost_half_of_its_hosts_is_restored_on_new_hosts(string script) => Replay(script);
 
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
@@ -66,6 +69,13 @@ public sealed class SequenceTests(OwnClusters clusters)
     private static int? Number(string name) => Variable(name) is { } text ? Parse(text) : null;
 
     private static int Parse(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private void Replay(string script)
+    {
+        SequenceCheck check = NewCheck(replays: 0);
+        check.Run("script", Script.Parse(script));
+        check.Finish();
+    }
 
     private SequenceCheck NewCheck(int replays = 8)
     {

@@ -46,6 +46,13 @@ internal sealed partial class Workstation : IDisposable
             .SelectMany(key => File.ReadLines(key).Skip(1).Take(1)));
     }
 
+    public void ChangeAddress(LabHost from, LabHost to)
+    {
+        File.WriteAllText(
+            Folder.TopologyFile, Regex.Replace(File.ReadAllText(Folder.TopologyFile), $@"\b{Regex.Escape(from.Address)}\b", to.Address));
+        SaveVersion();
+    }
+
     /// <summary>Runs a command from an earlier version of the folder. If the command records a change there, that version becomes the
     /// current one, as when a colleague commits it. A version with an outdated CA never does, because the team would lose its CA key.</summary>
     public CommandResult WithStaleFiles(int age, Func<CommandResult> run)

@@ -29,6 +29,24 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
     }
 
+    // Found by seed 2001 of the random sequences, where full disks made etcd crash.
+    [LabFact]
+    public void Without_a_quorum_a_member_counts_as_started_only_if_etcd_stays_running()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Parallel.ForEach(hosts, host => host.Root(
+            $"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.1; done"));
+        hosts[1].Root("echo damaged > /etc/kubernetes/pki/etcd/peer.key");
+
+        Assert.Equal("MemberRestartTimeout", folder.ErrorOf("T | Start-EtcdMember -Member infra1 -HealthTimeout 3"));
+
+        hosts[1].Root($"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped");
+        Assert.Contains(
+            folder.Succeed("T | Start-EtcdMember -Member infra0 3>&1 | ForEach-Object ToString").As<string>(),
+            line => line.StartsWith("etcd is running on infra0, but the cluster has no quorum yet", StringComparison.Ordinal));
+    }
+
     [LabFact]
     [Soak]
     public void D1_No_member_joins_while_the_others_have_different_data_and_no_majority()
