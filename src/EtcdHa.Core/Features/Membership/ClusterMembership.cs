@@ -79,8 +79,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Returns the part of the plan that runs the Test-EtcdHost checks on the member's host.</summary>
     /// <param name="isCleared">Whether the host's existing etcd data will be moved aside before the member is installed.</param>
-    public Phase Preflight(bool isCleared) => InstallPhase.Preflight(
-        context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
+    public Phase Preflight(bool isCleared) => InstallPhase.Preflight(context, _request, anyData: isCleared);
 
     /// <summary>
     /// Checks that a member's IP address can be changed. The new address must belong to the host that the member already runs on. The

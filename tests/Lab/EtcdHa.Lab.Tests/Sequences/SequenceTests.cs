@@ -24,6 +24,12 @@ public sealed class SequenceTests(OwnClusters clusters)
     public void A_restore_that_was_killed_before_it_started_the_members_is_finished_without_an_error()
         => Replay("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=8.0; recover");
 
+    // Shortened from seed 3002.
+    [LabFact]
+    [Soak]
+    public void A_host_that_missed_a_restore_and_returns_with_its_old_member_is_repaired()
+        => Replay("cluster 3 3.5.30 ca-key; cut 1; wipe 0; restore-member 2; recover");
+
     // Shortened from seeds 2007 and 2009.
     [LabTheory]
     [Soak]
