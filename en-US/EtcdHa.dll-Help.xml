@@ -20809,7 +20809,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Stop-EtcdMember moves a member's manifest out of the static pod folder. This cmdlet moves the unchanged manifest back. Healthy members are not affected. If the manifest is already back in place, the cmdlet only waits until the member is healthy. If the whole cluster was stopped, start all members in one command.</maml:para>
+      <maml:para>Stop-EtcdMember moves a member's manifest out of the static pod folder. This cmdlet moves the unchanged manifest back. Healthy members are not affected. If the manifest is already back in place, the cmdlet only waits until the member is healthy. If the whole cluster was stopped, start all members in one command. If too few members run to form a quorum, the cmdlet verifies that etcd stays running, and warns about the quorum.</maml:para>
       <maml:para>The cmdlet refuses to start a member whose data is missing or that was removed from the cluster. It also refuses if the cluster was recreated while the member was stopped. In each case, the error names the cmdlet that fixes the problem.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member that was started. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>

@@ -48,6 +48,9 @@ internal sealed record HostEtcd(
 
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
+    /// <summary>Whether the manifest is in place but etcd is not running, which usually means that etcd crashed.</summary>
+    public bool HasExited => Own.Count == 0 && Manifest is not null;
+
     /// <summary>Whether the host has no etcd process, no etcd manifest and no etcd data.</summary>
     public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 

@@ -62,7 +62,7 @@ internal static class MemberStop
     /// <summary>
     /// Starts a stopped member by moving its manifest back into the static pod folder. Then waits until the member is healthy, which shows
     /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits. Without a quorum, no
-    /// member can be healthy, so the method verifies instead that etcd stays running.
+    /// member can be healthy, so the method verifies instead that etcd stays running. It also does so if etcd had crashed.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
@@ -86,7 +86,7 @@ internal static class MemberStop
         }
 
         await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
-        if (!permit.CanBecomeHealthy)
+        if (!permit.CanBecomeHealthy || before.HasExited)
         {
             await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
         }

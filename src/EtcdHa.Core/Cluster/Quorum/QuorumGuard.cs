@@ -456,19 +456,26 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a restarted member's etcd process is running. If the cluster has no quorum, a health check cannot confirm that etcd
-    /// started successfully. The process must then keep running for <see cref="OperationSettings.StabilityPeriod"/>, to show that it is not
-    /// in a crash loop.
+    /// Waits until a restarted member's etcd process is running. A health check cannot confirm the start if the cluster has no quorum,
+    /// or if etcd crashed before, because it may answer between two crashes. In these cases, the process must keep running for
+    /// <see cref="OperationSettings.StabilityPeriod"/>.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
-    public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    public Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken) => AwaitProcessAsync(
+        permit.Member, permit.CanBecomeHealthy && !permit.Before.HasExited ? TimeSpan.Zero : settings.StabilityPeriod, permit.AllowedAt,
+        cancellationToken);
+
+    /// <summary>Waits until one etcd process of a member has run for <paramref name="stabilityPeriod"/>.</summary>
+    /// <param name="since">A timestamp. The error quotes only the crashes after it.</param>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    public async Task<EtcdProcess> AwaitProcessAsync(
+        EtcdMember member, TimeSpan stabilityPeriod, long since, CancellationToken cancellationToken)
     {
-        TimeSpan stabilityPeriod = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
         Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
-            EtcdProcess? now = (await ObserveHostAsync(permit.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
+            EtcdProcess? now = (await ObserveHostAsync(member, cancellationToken)).Own is [{ } own, ..] ? own : null;
             seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
             if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
             {
@@ -477,13 +484,12 @@ internal sealed class QuorumGuard(
 
             if (poll.IsExpired)
             {
-                string logErrors = await _reasons.LogAsync(
-                    topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
+                string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(since));
                 throw RestartTimedOut(
-                    permit.Member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
+                    member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
-            await BackOff.PollAsync(permit.Member, cancellationToken);
+            await BackOff.PollAsync(member, cancellationToken);
             await poll.PauseAsync(cancellationToken);
         }
     }

@@ -161,6 +161,11 @@ internal sealed class ClusterInstaller
             await CompareDataAsync(_run.Topology, cancellationToken);
         }
 
+        if (why.Length == 0 && _context.Settings is { IsDryRun: false, StabilityPeriod.Ticks: > 0 })
+        {
+            await RequireNoFurtherCrashAsync(cancellationToken);
+        }
+
         if (!_context.Settings.IsDryRun)
         {
             EtcdTopology recorded = TopologyRecorder.RecordFirstBuild(_run.Topology, _run.StagingPath, rows, _context.Events.Warning);
@@ -193,6 +198,14 @@ internal sealed class ClusterInstaller
         return _context.With(_failures.Events).ForEachHostAsync(
             Installed, async (member, token) => await (await _context.Hosts.OpenAsync(member, token)).CleanUpInterruptedRunAsync(token),
             cancellationToken);
+    }
+
+    // A member that keeps crashing, for example because its disk is full, can pass a health check between two crashes.
+    private async Task RequireNoFurtherCrashAsync(CancellationToken cancellationToken)
+    {
+        QuorumGuard guard = _context.With(_run.Topology).NewQuorumGuard();
+        await Task.WhenAll(_planned.Facts.Where(facts => facts.Etcd.HasExited && Installed.Any(m => m.Name == facts.Member.Name))
+            .Select(facts => guard.AwaitProcessAsync(facts.Member, _context.Settings.StabilityPeriod, _observedAt, cancellationToken)));
     }
 
     // Checks that all members have the same data. A health check is not enough: a member that started with an existing data directory can

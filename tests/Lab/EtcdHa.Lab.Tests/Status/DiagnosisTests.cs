@@ -47,6 +47,24 @@ public sealed class DiagnosisTests(OwnClusters clusters)
             line => line.StartsWith("etcd is running on infra0, but the cluster has no quorum yet", StringComparison.Ordinal));
     }
 
+    // Found by seed 4006 of the random sequences, where a member with a full disk passed a health check before each crash.
+    [LabTheory]
+    [Soak]
+    [InlineData("Install-EtcdCluster")]
+    [InlineData("Start-EtcdMember")]
+    public void A_member_that_was_crashing_counts_as_started_only_if_etcd_stays_running(string cmdlet)
+    {
+        LabHost host = LabEnvironment.Hosts()[1];
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        using var crashes = new PlantedFault(() => host.Root("systemctl stop crashes || :"));
+        host.Root("""
+            cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid); pkill -KILL -x etcd
+            systemd-run --collect --unit crashes sh -c 'for i in $(seq 1000); do pkill -KILL --older 3 -x etcd; sleep 0.1; done'
+            """);
+
+        Assert.Equal("MemberRestartTimeout", folder.ErrorOf($"T | {cmdlet} -Member infra1 -HealthTimeout 10"));
+    }
+
     [LabFact]
     [Soak]
     public void D1_No_member_joins_while_the_others_have_different_data_and_no_majority()
