@@ -61,7 +61,7 @@ internal sealed class ClusterObserver(
             endpoint is null ? null : await health.MembersAsync(topology, endpoint.Member!, cancellationToken);
         list = list is { Count: > 0 and <= MaxMembers } ? list : null;
         EtcdQuorumMember[] members = list is null
-            ? [.. topology.Members.Select(m => Of(m, null, rows.First(r => r.Member == m), seen.GetValueOrDefault(m.Name), clusterId))]
+            ? [.. topology.Members.Select(m => WithoutList(m, rows.First(r => r.Member == m), seen, clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
         // Sort the entries of etcd's member list in the order of the topology. If two entries match the same topology member, put the
@@ -149,6 +149,21 @@ internal sealed class ClusterObserver(
         Took = default,
         Error = "the member was added but has never started",
     };
+
+    // A host that another cluster has reused does not answer, because it has another CA. Its data shows that it cannot be part of a
+    // quorum. If no host has data of the topology's cluster, the topology may be outdated instead, and the state remains unknown.
+    private EtcdQuorumMember WithoutList(
+        EtcdMember member, EtcdEndpointHealth row, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId)
+    {
+        HostEtcd? host = seen.GetValueOrDefault(member.Name);
+        EtcdQuorumMember found = Of(member, null, row, host, clusterId);
+        return found.ServingState == EtcdServingState.Unknown && IdOf(host) is { } id && id != topology.ClusterId
+            && seen.Values.Select(IdOf).OfType<string>().Contains(topology.ClusterId)
+                ? found with { ServingState = EtcdServingState.NotServing }
+                : found;
+
+        static string? IdOf(HostEtcd? host) => host?.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null;
+    }
 
     private static EtcdQuorumMember Of(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)

@@ -30,6 +30,12 @@ public sealed class SequenceTests(OwnClusters clusters)
     public void A_host_that_missed_a_restore_and_returns_with_its_old_member_is_repaired()
         => Replay("cluster 3 3.5.30 ca-key; cut 1; wipe 0; restore-member 2; recover");
 
+    // Shortened from seed 5015.
+    [LabFact]
+    [Soak]
+    public void A_survivor_that_started_without_a_quorum_is_restored_although_another_cluster_runs_on_a_host()
+        => Replay("cluster 3 3.5.30 ca-key; reuse 2; cut 0; reinstall 1; recover");
+
     // Shortened from seeds 2007 and 2009.
     [LabTheory]
     [Soak]
