@@ -157,7 +157,8 @@ internal sealed class ClusterObserver(
     {
         HostEtcd? host = seen.GetValueOrDefault(member.Name);
         EtcdQuorumMember found = Of(member, null, row, host, clusterId);
-        return found.ServingState == EtcdServingState.Unknown && IdOf(host) is { } id && id != topology.ClusterId
+        bool isForeign = hosts?.IsForeign(member) == true || (IdOf(host) is { } id && id != topology.ClusterId);
+        return found.ServingState == EtcdServingState.Unknown && isForeign
             && seen.Values.Select(IdOf).OfType<string>().Contains(topology.ClusterId)
                 ? found with { ServingState = EtcdServingState.NotServing }
                 : found;
