@@ -17,8 +17,10 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         EtcdMemberStatus other = Assert.Single(Members(), m => m.State != EtcdMemberState.Healthy);
         Assert.Equal((EtcdMemberState.NotInTopology, id, EtcdMemberRole.Learner), (other.State, other.MemberId, other.Role));
         string removes = $"Remove-EtcdMember -MemberId {id}";
-        Assert.Contains(removes, other.Remedy, StringComparison.Ordinal);
-        Assert.Contains(removes, Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Expected, StringComparison.Ordinal);
+
+        // The advice quotes an ID that starts with a digit, because PowerShell could read it as a number.
+        Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", other.Remedy);
+        Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Expected);
         Assert.Equal("MemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
 
         Assert.Empty(Run<object>($"$topology | {removes} -StagingPath $staging -WhatIf"));
