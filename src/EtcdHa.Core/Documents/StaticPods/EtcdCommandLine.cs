@@ -44,11 +44,7 @@ internal sealed class EtcdCommandLine
     public static string? CertificatesDirectoryOf(string? caFile)
     {
         const string CaFileSuffix = "/etcd/ca.crt";
-        string? directory = caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
-
-        // A path such as /etc/etcd/ca.crt only looks like kubeadm's. Its parent folder is shared with other programs.
-        return directory is "" or "/etc" or "/etc/kubernetes" or "/etc/pki" or "/etc/ssl" or "/opt" or "/srv" or "/var/lib" ? null
-            : directory;
+        return caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
     }
 
     public static EtcdCommandLine Read(IEnumerable<string> arguments, IEnumerable<string> environment, IEnumerable<string> configLines)

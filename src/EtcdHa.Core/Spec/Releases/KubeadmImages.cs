@@ -65,8 +65,7 @@ internal static class KubeadmImages
         string tag = EtcdImage.TagOf(topology);
         return new()
         {
-            Repository = (topology.ImageRepository ?? imageRepository ?? EtcdImage.RepositoryOf(topology))
-                + "/" + (topology.ImageName ?? EtcdImage.DefaultName),
+            Repository = (topology.ImageRepository ?? imageRepository ?? EtcdImage.RepositoryOf(topology)) + "/etcd",
             Tag = tag,
             EtcdVersion = EtcdImage.VersionOf(tag)?.ToString(),
             KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),

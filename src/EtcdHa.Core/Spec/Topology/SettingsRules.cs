@@ -90,11 +90,6 @@ internal static partial class SettingsRules
         {
             throw new EtcdTopologyException(EtcdError.ImageTagInvalid, tag);
         }
-
-        if ((topology.ImageName ?? topology.ImageDigest) is not null)
-        {
-            EtcdImage.With(topology, EtcdImage.For(topology));
-        }
     }
 
     private static void CheckPaths(EtcdTopology topology)
@@ -194,7 +189,7 @@ internal static partial class SettingsRules
             : trimmed;
     }
 
-    public static bool IsWithin(string path, string directory) =>
+    private static bool IsWithin(string path, string directory) =>
         path == directory || path.StartsWith(directory + "/", StringComparison.Ordinal);
 
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\z", RegexOptions.CultureInvariant)]
