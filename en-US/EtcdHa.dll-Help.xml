@@ -9256,11 +9256,11 @@
     </command:details>
     <maml:description>
       <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified.</maml:para>
-      <maml:para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
+      <maml:para>If etcd does not answer, for example because its certificates have expired, the cmdlet reads the member list from the host's database and warns. If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
       <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form, such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
-      <maml:para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run Install-EtcdCluster -WhatIf.</maml:para>
+      <maml:para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources and the security context become patches. If someone else has configured the kubelet, the topology lists its files as unmanaged. The cmdlet lists any remaining differences in a warning. To see them again later, run Compare-EtcdCluster.</maml:para>
       <maml:para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
-      <maml:para>The cmdlet refuses to import stacked etcd (etcd that kubeadm runs on the control plane nodes), because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</maml:para>
+      <maml:para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service are imported read-only. You can then check the status and the certificates, take backups, compare the data and defragment online. Other cmdlets refuse to run. The cmdlet refuses a cluster that does not use TLS.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
       <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster.</maml:para>
@@ -15221,6 +15221,41 @@
           </dev:type>
           <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Image</maml:name>
+          <maml:description>
+            <maml:para>The full reference of the etcd image, as repository/name:tag with an optional @sha256:digest. It overrides -ImageRepository and -ImageTag.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>REPOSITORY/etcd:TAG</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>PatchesDirectory</maml:name>
+          <maml:description>
+            <maml:para>A folder with patches for the etcd manifest, as for kubeadm's --patches option. The files are named etcd[suffix][+type].yaml or .json, where the type is strategic (the default), merge or json. The patches are copied into the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>no patches</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CisHardening</maml:name>
+          <maml:description>
+            <maml:para>Meets the etcd checks of the CIS Kubernetes Benchmark. The certificates get the mode 0600, and the data directory belongs to the system user etcd, which is created if necessary.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
           <maml:name>DataDirectory</maml:name>
           <maml:description>
@@ -15696,6 +15731,41 @@
           </dev:type>
           <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Image</maml:name>
+          <maml:description>
+            <maml:para>The full reference of the etcd image, as repository/name:tag with an optional @sha256:digest. It overrides -ImageRepository and -ImageTag.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>REPOSITORY/etcd:TAG</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>PatchesDirectory</maml:name>
+          <maml:description>
+            <maml:para>A folder with patches for the etcd manifest, as for kubeadm's --patches option. The files are named etcd[suffix][+type].yaml or .json, where the type is strategic (the default), merge or json. The patches are copied into the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>no patches</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CisHardening</maml:name>
+          <maml:description>
+            <maml:para>Meets the etcd checks of the CIS Kubernetes Benchmark. The certificates get the mode 0600, and the data directory belongs to the system user etcd, which is created if necessary.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
           <maml:name>DataDirectory</maml:name>
           <maml:description>
@@ -16159,6 +16229,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Image</maml:name>
+        <maml:description>
+          <maml:para>The full reference of the etcd image, as repository/name:tag with an optional @sha256:digest. It overrides -ImageRepository and -ImageTag.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>REPOSITORY/etcd:TAG</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>PatchesDirectory</maml:name>
+        <maml:description>
+          <maml:para>A folder with patches for the etcd manifest, as for kubeadm's --patches option. The files are named etcd[suffix][+type].yaml or .json, where the type is strategic (the default), merge or json. The patches are copied into the topology.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>no patches</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CisHardening</maml:name>
+        <maml:description>
+          <maml:para>Meets the etcd checks of the CIS Kubernetes Benchmark. The certificates get the mode 0600, and the data directory belongs to the system user etcd, which is created if necessary.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
         <maml:name>DataDirectory</maml:name>

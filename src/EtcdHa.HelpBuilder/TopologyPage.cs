@@ -47,6 +47,7 @@ internal static class TopologyPage
         Fields("Cluster fields", schema.RootElement);
         Fields("Member fields", types.GetProperty("member"));
         Fields("Kubelet fields (cluster or member)", types.GetProperty("kubelet"));
+        Fields("Patch fields (cluster or member)", types.GetProperty("patch"));
         Fields("Backup schedule fields", types.GetProperty("backupSchedule"));
         Fields("SSH fields (cluster or member)", types.GetProperty("ssh"));
         Fields("SSH fields (member only)", types.GetProperty("sshTarget"));

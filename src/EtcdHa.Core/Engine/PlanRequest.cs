@@ -1,3 +1,4 @@
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
@@ -16,6 +17,9 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// </summary>
     public KeyPool? Keys { get; init; }
 
+    /// <summary>The manifests to edit instead of replace, by member name. Empty if the command applies the topology.</summary>
+    public IReadOnlyDictionary<string, KeptManifest> Kept { get; init; } = new Dictionary<string, KeptManifest>();
+
     public MemberTarget Target(EtcdMember member, HostSession session)
-        => new(Topology, member, session.HostName, StagingPath) { Settings = Settings };
+        => new(Topology, member, session.HostName, StagingPath) { Settings = Settings, Kept = Kept.GetValueOrDefault(member.Name) };
 }

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
@@ -15,9 +15,9 @@ internal sealed record AppliedSettings(bool HasCaKey, EtcdBackupScheduleSettings
 {
     public static AppliedSettings None { get; } = new(HasCaKey: false, Schedule: null);
 
-    public static HostQuery<AppliedSettings> Query(EtcdTopology topology)
+    public static HostQuery<AppliedSettings> Query(EtcdTopology topology, EtcdMember member)
     {
-        string key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaKeyFile);
+        string key = member.PathOf(topology, KubeadmCertificates.CaKeyFile);
         return new(
             $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{ScheduledBackups.SettingsScript}",
             answer => new(answer.Value("has-ca-key") is not null, ScheduledBackups.ReadSettings(answer)));

@@ -32,8 +32,11 @@ internal sealed record EtcdProcess(
         same_file() { [ "$1" -ef "$2" ]; }
         config_of() {
             settings='name|data-dir|wal-dir|listen-peer-urls|listen-client-urls|initial-advertise-peer-urls|initial-cluster'
-            settings="$settings|quota-backend-bytes"
+            settings="$settings|quota-backend-bytes|advertise-client-urls|initial-cluster-token"
             {
+                for prefix in client: peer:peer-; do
+                    sed -n -E "/^${prefix%:*}-transport-security/,/^[a-z]/s/^ +((cert|key|trusted-ca)-file *:)/${prefix#*:}\1/p" "$1" || :
+                done
                 grep -E "^[\"' ]*($settings)[\"']* *:" "$1" || :
                 sed -n "s/^[^#]*force-new-cluster[\"']* *:[\"' ]*\([A-Za-z0-9]*\).*/force-new-cluster: \1/p" "$1" || :
             } 2>/dev/null | tr '\n' '\037'
@@ -67,6 +70,12 @@ internal sealed record EtcdProcess(
 
     public static HostQuery<IReadOnlyList<EtcdProcess>> Query(EtcdTopology topology)
         => new($"{Function}etcds {PosixShell.Quote(topology.DataDirectory)}", Read);
+
+    /// <summary>A query for the user and the group of this process. The result is null if the process has exited.</summary>
+    public HostQuery<UnixUser?> UserQuery => new(
+        $"sed -n 's/^[UG]id:[[:space:]]*\\([0-9]*\\).*/id|\\1/p' /proc/{Id}/status 2>/dev/null || :\n",
+        answer => answer.Values("id").Select(id => long.Parse(id, CultureInfo.InvariantCulture)).ToArray() is [var user, var group]
+            ? new UnixUser(user, group) : null);
 
     public static IReadOnlyList<EtcdProcess> Read(RemoteAnswer answer)
         => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];

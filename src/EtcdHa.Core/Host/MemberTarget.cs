@@ -1,4 +1,6 @@
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host;
 
@@ -13,5 +15,21 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>The installation options that the operator passed as cmdlet parameters. They are not part of the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
+    /// <summary>
+    /// The manifest that the host has or had; null if the command applies the topology. A command that keeps the manifest also keeps the
+    /// kubelet's configuration, and the owners and modes of existing files.
+    /// </summary>
+    public KeptManifest? Kept { get; init; }
+
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
+
+    /// <summary>The manifest that the host should have.</summary>
+    public string Manifest => Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
+
+    /// <summary>The rule for the owners and modes of the member's files.</summary>
+    public AccessPolicy Access
+        => Kept is null ? new(EtcdManifest.UserOf(Topology, Member)) : new(EtcdPod.Parse(Kept.Text)!.User, KeepsExisting: true);
+
+    /// <summary>Whether the command changes only the version, and must not copy certificates.</summary>
+    public bool IsUpgrade => Kept is { Change: not ManifestChange.Identity };
 }

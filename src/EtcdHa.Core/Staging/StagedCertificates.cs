@@ -1,5 +1,6 @@
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 
@@ -9,6 +10,9 @@ namespace EtcdHa.Core.Staging;
 internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
 {
     private readonly StagingFiles _files = folder.Files;
+
+    /// <summary>The certificates that are being renewed, by name. Their replacements keep their subjects and SANs.</summary>
+    public IReadOnlyDictionary<string, CertificateDocument> Renewed { get; init; } = new Dictionary<string, CertificateDocument>();
 
     /// <summary>
     /// Issues the member's missing certificates in the staging folder, and copies the CA certificate next to them. The existing files are
@@ -74,7 +78,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         StagedCa.Pair ca = folder.Ca.ReadPair(now);
         Leaf[] toIssue = [.. Inspect(ca, keysMayBeOnHost: false).Where(leaf => !leaf.IsValid)];
         RequirePermitted(ca, toIssue);
-        if (toIssue.Length > 0 && !ca.HasKey)
+        if (toIssue.Length == 0)
+        {
+            return;
+        }
+
+        member.RequireIssuable(topology);
+        if (!ca.HasKey)
         {
             throw NoCaKey(toIssue.Select(leaf => leaf.Profile.Name));
         }
@@ -113,6 +123,11 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         StagedCa.Pair ca = folder.Ca.ReadPair(now);
         bool replace = replacement != CertificateReplacement.None;
         Leaf[] leaves = Inspect(ca, keysMayBeOnHost: !replace);
+        if (replacement == CertificateReplacement.All)
+        {
+            leaves = [.. leaves.ExceptBy(folder.UnusedCertificates(member).Except(names), leaf => leaf.Profile.Name)];
+        }
+
         if (!replace)
         {
             Refuse(ca, leaves);
@@ -130,13 +145,18 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         {
             EtcdChange copy =
                 _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca.CertificatePem, replace);
-            return Describe([.. leaves.Select(leaf => Write(leaf, Array.Find(made, m => m.Profile == leaf.Profile), replace))], copy);
+            return Describe([.. leaves.Select(leaf => Write(leaf, MadeFor(leaf, made), replace))], copy);
         }
         finally
         {
             KeyGeneration.DisposeAll(made);
         }
     }
+
+    // If the member presents one file to clients and to peers, the staging folder has the same certificate under both names.
+    private PemWithKey? MadeFor(Leaf leaf, PemWithKey[] made) => leaf.Profile.ServerAuth && member.HasOneCertificate(topology)
+        ? Array.Find(made, m => m.Profile.ServerAuth)
+        : Array.Find(made, m => m.Profile.Name == leaf.Profile.Name);
 
     private EtcdCertificate Write(Leaf leaf, PemWithKey? made, bool replace)
     {
@@ -160,6 +180,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return [];
         }
 
+        member.RequireIssuable(topology);
+
         var rules = KubeadmCertificateRules.Of(topology);
         using IssuingCa issuer = folder.Ca.Issuer() ?? throw NoCaKey(leaves.Select(l => l.Profile.Name));
         return await KeyGeneration.AllOrNone(leaves.Select(leaf => Task.Run(
@@ -168,7 +190,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
                 bool keepsKey = leaf.AwaitsCertificate && replacement != CertificateReplacement.All;
                 using PrivateKey key = (keepsKey ? folder.ReadKey(folder.KeyPath(member, leaf.Profile.Name), out _) : null)
                     ?? folder.NewKey(topology.KeyAlgorithm);
-                return CertificateFactory.CreateLeaf(leaf.Profile, issuer, key, now, topology.CertificateValidity, rules);
+                CertificateProfile profile =
+                    Renewed.TryGetValue(leaf.Profile.Name, out CertificateDocument? old) ? leaf.Profile.Renewing(old) : leaf.Profile;
+                return CertificateFactory.CreateLeaf(profile, issuer, key, now, topology.CertificateValidity, rules);
             },
             cancellationToken))).ConfigureAwait(false);
     }
@@ -189,7 +213,12 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
     {
         bool keysWereRemoved = keysMayBeOnHost && folder.KeysWereRemoved(member);
-        return [.. KubeadmCertificates.LeavesOf(topology, member).Select(profile => Inspect(profile, ca, keysWereRemoved))];
+        return
+        [
+            .. KubeadmCertificates.LeavesOf(topology, member)
+            .ExceptBy(keysWereRemoved ? folder.UnusedCertificates(member) : [], p => p.Name)
+                .Select(profile => Inspect(profile, ca, keysWereRemoved)),
+        ];
     }
 
     private Leaf Inspect(CertificateProfile profile, StagedCa.Pair ca, bool keysWereRemoved)
@@ -198,7 +227,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         using PrivateKey? key = folder.ReadKey(folder.KeyPath(member, profile.Name), out CertificateKey? publicHalf);
         CertificateKey? compared = keysWereRemoved ? CertificateKey.NotInspected : publicHalf;
         IReadOnlyList<string> findings =
-            pem is not null ? CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, topology.KeyAlgorithm, now)
+            pem is not null
+                ? CertificateChecks.CheckLeaf(
+                    pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now)
             : publicHalf is null ? []
             : key is null ? [publicHalf.Problem!]
             : key.Algorithm != topology.KeyAlgorithm ? [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"]

@@ -35,7 +35,7 @@ internal static class StagedMember
     public static IEnumerable<string> PlannedFiles(StagingFolder folder, EtcdMember member, bool includeCaKey)
     {
         bool keysWereRemoved = folder.KeysWereRemoved(member);
-        return KubeadmCertificates.FilesOf(includeCaKey)
+        return KubeadmCertificates.FilesOf(includeCaKey).Except(OptionalFiles(folder, member))
             .Where(file => !keysWereRemoved || !StagedFile.IsKeyPath(file) || folder.Files.Exists(folder.HostFilePath(member, file)));
     }
 
@@ -138,12 +138,18 @@ internal static class StagedMember
             includesCaKey,
             config is null ? (ReadOnlyMemory<byte>?)null : config,
             ca is null ? null : Sha256Sum.Of(ca),
-            keys);
+            keys)
+        {
+            Optional = OptionalFiles(folder, member),
+        };
     }
 
     /// <summary>Reads a certificate file in the staging folder. Returns null if the file does not exist.</summary>
     public static PlacedCertificate? ReadCertificate(StagingFolder folder, string path)
         => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
+
+    private static string[] OptionalFiles(StagingFolder folder, EtcdMember member)
+        => [.. folder.UnusedCertificates(member).SelectMany(name => new[] { name + ".crt", name + ".key" })];
 
     private static EtcdStagingException Missing(string path, string command, EtcdMember member)
         => new(EtcdError.StagingFileMissing, path, member.Name, command);

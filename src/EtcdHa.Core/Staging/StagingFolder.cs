@@ -151,7 +151,10 @@ internal sealed class StagingFolder
     /// Returns the names, such as <c>etcd/server</c>, of a member's certificates that are missing from the staging folder.
     /// </summary>
     public IReadOnlyList<string> MissingCertificates(EtcdMember member)
-        => [.. KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)))];
+        => [.. AbsentCertificates(member).Except(UnusedCertificates(member))];
+
+    /// <summary>Returns the client certificates that the host of an imported member did not have. etcd does not need them.</summary>
+    public IReadOnlyList<string> UnusedCertificates(EtcdMember member) => KeysWereRemoved(member) ? [.. AbsentCertificates(member)] : [];
 
     /// <summary>
     /// Checks whether an external CA signs a member's certificates. This is true if the staging folder has the CA certificate, has no CA
@@ -162,11 +165,12 @@ internal sealed class StagingFolder
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
 
     /// <summary>
-    /// Checks whether the staging folder has all certificates of a member but none of the member's private keys. This is the case after
-    /// <c>Remove-EtcdStaging</c> has deleted the keys. The keys then exist only on the member's host.
+    /// Checks whether the staging folder has a member's server and peer certificates, but none of the member's private keys. This is the
+    /// case after <c>Import-EtcdCluster</c> or <c>Remove-EtcdStaging</c>. The keys then exist only on the member's host.
     /// </summary>
-    public bool KeysWereRemoved(EtcdMember member) => KubeadmCertificates.LeafNames.All(
-        name => Files.Exists(CertificatePath(member, name)) && !Files.Exists(KeyPath(member, name)));
+    public bool KeysWereRemoved(EtcdMember member)
+        => !AbsentCertificates(member).Any(name => name is KubeadmCertificates.ServerName or KubeadmCertificates.PeerName)
+            && !KubeadmCertificates.LeafNames.Any(name => Files.Exists(KeyPath(member, name)));
 
     /// <summary>
     /// Reads a private key file and returns the private key. <paramref name="publicHalf"/> receives the matching public key. If the file
@@ -291,6 +295,9 @@ internal sealed class StagingFolder
 
     // Returns the names of all certificate, key and signing request files that a member's folder in the staging folder can contain. The
     // names include ca.key: EtcdHa never writes that file there, but operators copy it there by hand.
+    private IEnumerable<string> AbsentCertificates(EtcdMember member)
+        => KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)));
+
     private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName)
         .SelectMany(name => Extensions.Select(extension => $"{CertificatesName}/{name}{extension}"));
 

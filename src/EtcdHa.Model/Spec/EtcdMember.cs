@@ -72,12 +72,19 @@ public sealed record EtcdMember : ICompactJson
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
+    /// <summary>The default flags that this member's manifest must not have, in addition to those in the topology.</summary>
+    public IReadOnlyList<string> OmittedArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
+    /// <summary>The patches for this member's manifest. They are applied after the topology's patches.</summary>
+    public IReadOnlyList<EtcdPatch> Patches { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdPatch>();
+
     /// <summary>The kubelet options for this member's host. An option that is set here overrides the same option in the topology.</summary>
     public EtcdKubeletOptions Kubelet { get; init; } = new();
 
     private object?[] Values =>
     [
         Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
+        OmittedArgs, Patches,
     ];
 
     /// <summary>Returns whether two members have equal properties. If either member has no address, only the names are compared.</summary>

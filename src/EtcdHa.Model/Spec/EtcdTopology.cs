@@ -54,6 +54,14 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>The etcd image tag, used exactly as given. Null selects kubeadm's default tag for the Kubernetes version.</summary>
     public string? ImageTag { get; init; }
 
+    /// <summary>
+    /// The last part of the image's repository, as in <c>&lt;repository&gt;/&lt;name&gt;:&lt;tag&gt;</c>. Null means etcd.
+    /// </summary>
+    public string? ImageName { get; init; }
+
+    /// <summary>The digest that pins the image, such as <c>sha256:…</c>, or null. An upgrade to another tag removes the digest.</summary>
+    public string? ImageDigest { get; init; }
+
     /// <summary>The absolute path of etcd's data directory on the hosts.</summary>
     public string DataDirectory { get; init; } = DefaultDataDirectory;
 
@@ -106,6 +114,24 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>Extra environment variables of the etcd container.</summary>
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
+
+    /// <summary>The names of flags that kubeadm sets by default, and that the manifests must not have, such as snapshot-count.</summary>
+    public IReadOnlyList<string> OmittedArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
+    /// <summary>The patches that are applied, in this order, to every member's manifest.</summary>
+    public IReadOnlyList<EtcdPatch> Patches { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdPatch>();
+
+    /// <summary>
+    /// Whether the files meet the etcd checks of the CIS Kubernetes Benchmark. The certificates then have the mode 0600 (check 1.1.20), and
+    /// the data directory belongs to the system user etcd (check 1.1.12). The defaults meet the other checks.
+    /// </summary>
+    public bool CisHardening { get; init; }
+
+    /// <summary>The tool that manages the members. With any other tool than EtcdHa, the cluster is read-only.</summary>
+    public EtcdManager ManagedBy { get; init; }
+
+    /// <summary>The files that EtcdHa neither compares nor replaces. <c>Import-EtcdCluster</c> lists the files that differ.</summary>
+    public EtcdUnmanagedFiles Unmanaged { get; init; }
 
     /// <summary>Additional SANs for every member's server certificate.</summary>
     public IReadOnlyList<string> ServerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();

@@ -21,7 +21,7 @@ public sealed partial class ShellTextTests
     {
         { "paths", StatScript.Script([Hostile, "~/" + Hostile], []) },
         { "units", StatScript.Script([], [Hostile]) },
-        { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>()).Script },
+        { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>(), name => $"{Hostile}/{name}").Script },
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
         { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}")) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },

@@ -21,7 +21,7 @@ internal sealed class Advice(StatusFacts facts)
             Runbook = Runbooks.For(id),
             Actions =
             [
-                .. Allowed(proposals).DistinctBy(p => p.Description)
+                .. OrOtherTool([.. proposals]).DistinctBy(p => p.Description)
                     .Select(p => p.ToAction(facts.Topology, facts.Cluster.Staged.Path)),
             ],
         };
@@ -33,6 +33,11 @@ internal sealed class Advice(StatusFacts facts)
 
     /// <summary>Leaves out the proposals that would be refused.</summary>
     public IEnumerable<Proposal> Allowed(IEnumerable<Proposal> proposals) => proposals.Select(Allowed).OfType<Proposal>();
+
+    private IEnumerable<Proposal> OrOtherTool(Proposal[] proposals)
+        => ReadOnlyRule.ManagerOf(facts.Topology) is { } manager && proposals.Any(p => p.Request is not null)
+            ? Allowed(proposals).Append(Proposals.Manual($"The cluster is read-only in EtcdHa. Fix this problem with {manager}."))
+            : Allowed(proposals);
 
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
     // returns the command that updates them. Otherwise, returns null.

@@ -59,7 +59,9 @@ internal static class HostFindings
         };
 
         // An unhealthy member whose data is unavailable already has its own finding.
-        if (NextStartRule.Refusal(host.HostName, facts.Topology, member, host.Etcd) is { } danger
+        bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
+        NextStartRule.Check check = isManaged ? NextStartRule.Refusal : NextStartRule.ForceNewCluster;
+        if (check(host.HostName, facts.Topology, member, host.Etcd) is { } danger
             && (isHealthy || NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is null))
         {
             Proposal manual = Proposals.Manual(danger.RecommendedAction, member);
@@ -68,7 +70,7 @@ internal static class HostFindings
                 danger.Id == EtcdError.ForceNewClusterSet ? advice.FirstAllowed(Reinstall(), manual) : [manual]);
         }
 
-        if (isHealthy && !host.Etcd.IsKubeletRunning)
+        if (isHealthy && !host.Etcd.IsKubeletRunning && facts.Topology.ManagedBy != EtcdManager.Systemd)
         {
             yield return advice.Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",

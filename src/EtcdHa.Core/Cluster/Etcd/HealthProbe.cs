@@ -280,11 +280,14 @@ internal sealed class HealthProbe(
         }
         catch (EtcdSshException e)
         {
-            error = e.Message;
+            error = e.Id == EtcdError.SshJumpForwardingRefused ? $"{e.Message} {ForwardingHint}" : e.Message;
         }
 
         return Failed(url.GetLeftPart(UriPartial.Authority), error) with { Took = Stopwatch.GetElapsedTime(start), From = host };
     }
+
+    /// <summary>Names the settings that forbid a tunnel to etcd's port.</summary>
+    public static string ForwardingHint => "Check AllowTcpForwarding and DisableForwarding in the host's sshd_config";
 
     private static EtcdEndpointHealth Failed(string endpoint, string error)
         => new() { Endpoint = endpoint, Healthy = false, Took = default, Error = error };

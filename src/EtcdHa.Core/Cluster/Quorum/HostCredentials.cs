@@ -56,7 +56,7 @@ internal static class HostCredentials
             try
             {
                 HostSession session = await hosts.OpenAsync(member, token);
-                return await ReadAsync(session, CertificateFile.OfMember(topology.CertificatesDirectory, null), token, only);
+                return await ReadAsync(session, CertificateFile.OfMember(topology, member), token, only);
             }
             catch (Exception e) when (e is EtcdSshException or EtcdHostException or EtcdSudoException or OperationCanceledException)
             {

@@ -68,5 +68,8 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// </summary>
     public bool MayAbandonRotation { get; init; }
 
+    /// <summary>Whether the command leaves the members' files and processes alone, and may therefore run on a read-only cluster.</summary>
+    public bool WorksOnReadOnlyCluster { get; init; }
+
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 }

@@ -57,8 +57,8 @@ internal sealed partial record InspectedHost(
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
-            topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName));
-        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology);
+            KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
+        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         return new("", Read) { Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts] };
 
@@ -66,7 +66,8 @@ internal sealed partial record InspectedHost(
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
                 AppliedSettings = answer.Of(decisions),
-                KubeadmConfig = answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
+                KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null
+                    : answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
             };
     }
 

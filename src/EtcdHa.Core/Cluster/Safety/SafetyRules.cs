@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
@@ -12,7 +13,8 @@ internal static class SafetyRules
     /// clusters.
     /// </remarks>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
-        => UnfinishedRule.OfRestore(facts, request)
+        => (request.WorksOnReadOnlyCluster ? null : ReadOnlyRule.Refusal(facts.Topology))
+            ?? UnfinishedRule.OfRestore(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
             ?? OfNextStart(facts, request)
@@ -28,8 +30,10 @@ internal static class SafetyRules
     {
         NextStartRule.Check? check = request.Operation switch
         {
-            ClusterOperation.RotateCa => NextStartRule.Refusal,
-            ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.ChangeMember => NextStartRule.WithNewManifest,
+            ClusterOperation.RotateCa => (hostName, topology, member, host)
+                => NextStartRule.Refusal(hostName, topology, member, host) ?? OfCertificatePaths(hostName, topology, member),
+            ClusterOperation.Upgrade => NextStartRule.Refusal,
+            ClusterOperation.Install or ClusterOperation.ChangeMember => NextStartRule.WithNewManifest,
             ClusterOperation.UninstallCluster => NextStartRule.ForRemoval,
             ClusterOperation.ScheduleBackups => NextStartRule.DataElsewhere,
             _ => null,
@@ -37,4 +41,10 @@ internal static class SafetyRules
         return facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => check?.Invoke(h.HostName, facts.Topology, h.Member, h.Etcd))
             .FirstOrDefault(refusal => refusal is not null);
     }
+
+    private static EtcdHostException? OfCertificatePaths(string hostName, EtcdTopology topology, EtcdMember member)
+        => member.HasDefaultPaths(topology) ? null : new(
+            EtcdError.CertificatesDirectoryMismatch, hostName,
+            string.Join(", ", CertificatePaths.Flags.Keys.Select(file => member.PathOf(topology, file)).Distinct()),
+            topology.CertificatesDirectory);
 }

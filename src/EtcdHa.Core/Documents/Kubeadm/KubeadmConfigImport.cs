@@ -16,15 +16,15 @@ internal static partial class KubeadmConfigImport
     /// <summary>Builds a topology from the kubeadm configuration files of some or all members of a cluster, one file per member.</summary>
     /// <param name="kubernetesVersion">The Kubernetes version to use instead of the version in the files; null to use the files'
     /// version.</param>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column). <c>KubeadmConfig…</c>: the
-    /// files contradict each other or have settings that a topology cannot express. Also the errors of
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column).
+    /// <c>KubeadmConfig…</c>: the files contradict each other or have settings that a topology cannot express. Also the errors of
     /// <see cref="TopologyRules.Validate"/>.</exception>
     public static ValidatedTopology Read(IReadOnlyList<KubeadmConfigText> files, string? kubernetesVersion)
     {
         KubeadmConfigFile[] read = [.. files.Select(f => KubeadmConfigReader.Read(f.Text, f.Source))];
         KubeadmMember[] members = [.. read.Select(f => new KubeadmMember(f))];
         List<string> warnings = [.. read.SelectMany(f => f.Warnings)];
-        ValidatedTopology validated = Join(read, members, kubernetesVersion, warnings);
+        ValidatedTopology validated = TopologyRules.Validate(Join(read, members, kubernetesVersion, warnings));
         foreach (KubeadmMember member in members)
         {
             member.CheckMatchesTopology(validated.Topology, warnings);
@@ -39,15 +39,19 @@ internal static partial class KubeadmConfigImport
     /// existing static pod manifests. The caller must check that.
     /// </summary>
     /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
-    public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
-        => Join(files, [.. files.Select(f => new KubeadmMember(f))], null, []);
+    /// <param name="complete">Adds the settings that kubeadm's configuration cannot express, before the topology is validated.</param>
+    public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files, Func<EtcdTopology, EtcdTopology>? complete = null)
+    {
+        EtcdTopology topology = Join(files, [.. files.Select(f => new KubeadmMember(f))], null, []);
+        return TopologyRules.Validate(complete?.Invoke(topology) ?? topology);
+    }
 
-    private static ValidatedTopology Join(
+    private static EtcdTopology Join(
         IReadOnlyList<KubeadmConfigFile> files, KubeadmMember[] members, string? kubernetesVersion, List<string> warnings)
     {
         RejectDuplicateMembers(members);
         KubeadmConfigConsistency.Check(files, members, isVersionGiven: kubernetesVersion is not null);
-        return TopologyRules.Validate(Members(members, Settings(files[0], kubernetesVersion, warnings)));
+        return Members(members, Settings(files[0], kubernetesVersion, warnings));
     }
 
     private static EtcdTopology Settings(KubeadmConfigFile file, string? kubernetesVersion, List<string> warnings)

@@ -70,9 +70,7 @@ internal sealed class KubeadmMember
     /// <summary>The IP address that the member listens on.</summary>
     public string Address { get; }
 
-    public int ClientPort => Argument("advertise-client-urls") is not string urls ? 2379
-        : MemberUrl.Parse(urls) is { Scheme: "https" } url && url.Host == Url.Host ? url.Port
-        : throw Unrepresentable("advertise-client-urls", urls, $"one https URL of {Url.Host}");
+    public int ClientPort => ClientUrl.Port;
 
     /// <summary>
     /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file has a custom
@@ -84,15 +82,20 @@ internal sealed class KubeadmMember
 
     /// <summary>
     /// The member's extra etcd arguments from the kubeadm configuration file. Arguments that EtcdHa generates from the topology, such as
-    /// <c>name</c> and the URLs, are left out.
+    /// <c>name</c> and the usual URLs, are left out.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
-        [.. _file.Config.ExtraArgs.Where(
-            a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
+    [
+        .. _file.Config.ExtraArgs.Where(
+            a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null)),
+        .. UnlessGenerated(EtcdUrls.ListenPeerFlag, Url with { Host = Address }),
+        .. UnlessGenerated(EtcdUrls.ListenClientFlag, ClientUrl.IsAddress ? ClientUrl : ClientUrl with { Host = Address }),
+        .. UnlessGenerated(EtcdUrls.AdvertiseClientFlag, ClientUrl with { Host = Url.Host }),
+    ];
 
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs => _file.Config.ExtraEnvs;
 
-    public IReadOnlyList<string> ServerSans => OtherSans(_file.Config.ServerCertSans);
+    public IReadOnlyList<string> ServerSans => [.. OtherSans(_file.Config.ServerCertSans).Where(san => san != ClientUrl.Host)];
     public IReadOnlyList<string> PeerSans => OtherSans(_file.Config.PeerCertSans);
 
     /// <summary>
@@ -100,55 +103,49 @@ internal sealed class KubeadmMember
     /// member, so it cannot become a cluster-wide argument in the topology.
     /// </summary>
     public bool IsNamedIn(EtcdNameValue argument)
-        => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host && (host == Address || host == Url.Host));
+        => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host
+            && (host == Address || host == Url.Host || host == ClientUrl.Host));
 
     /// <summary>
-    /// Rejects a kubeadm configuration file whose etcd arguments differ from the arguments that the topology generates for the member. A
-    /// harmless difference, such as an additional loopback listener, produces only a warning.
+    /// Rejects a kubeadm configuration file whose name, peer URL or initial-cluster-state differs from what the topology generates for the
+    /// member. A harmless difference produces only a warning.
     /// </summary>
     public void CheckMatchesTopology(EtcdTopology topology, List<string> warnings)
     {
-        EtcdMember member = topology.Members.First(m => m.Name == Name);
-        IReadOnlyList<EtcdNameValue> desired = MemberArguments.Of(topology, member);
-        foreach (string name in GeneratedArguments.Where(m => m is not ("initial-cluster" or MemberArguments.InitialClusterToken)))
+        IReadOnlyList<EtcdNameValue> desired = MemberArguments.Of(topology, topology.Members.First(m => m.Name == Name));
+        foreach (string name in new[] { InitialClusterState.Flag, "name", "initial-advertise-peer-urls" })
         {
-            string expected = desired.First(a => a.Name == name).Value;
-            string found = Argument(name) ?? KubeadmDefault(name, member);
-            string[] all = [.. found.Split(',', StringSplitOptions.TrimEntries).Select(MemberUrl.Canonical)];
-            if (HarmlessDifferenceWarning(name, all, expected) is { } warning)
+            (string found, string expected) = (Argument(name) ?? KubeadmDefault(name), desired.First(a => a.Name == name).Value);
+            if (name == InitialClusterState.Flag && found == InitialClusterState.Existing)
             {
-                warnings.Add($"{Source}: {name} {warning}");
+                warnings.Add(
+                    $"{Source}: {name} is 'existing'. The value is harmless, "
+                    + "because etcd uses this setting only on a member's first start.");
             }
-            else if (all.Any(value => value != expected))
+            else if (!IsOnly(found, expected))
             {
                 throw Unrepresentable(name, found, expected);
             }
         }
     }
 
-    // Returns a warning if an etcd argument in a kubeadm configuration file differs from the value that EtcdHa generates, and the
-    // difference is known to be harmless. Returns null for any other difference. Manually built clusters often have harmless differences,
-    // such as an additional loopback listener.
-    private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
-    {
-        "initial-cluster-state" when values is ["existing"]
-            => "is 'existing'. The value is harmless, because etcd uses this setting only on a member's first start.",
-        "listen-client-urls" or "listen-peer-urls" when values is [var only]
-            && MemberUrl.Parse(only) is { Host: "0.0.0.0" or "::" } url && MemberUrl.Parse(expected)! with { Host = url.Host } == url
-            => $"is {only}. With the imported topology, etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
-        "listen-client-urls" when values.Contains(expected) && values.Where(v => v != expected).ToArray() is [_, ..] others
-            && others.All(o => MemberUrl.Parse(o)?.Host is "127.0.0.1" or "::1" or "localhost")
-            => $"also includes {string.Join(" and ", others)}. etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
-        _ => null,
-    };
+    private MemberUrl ClientUrl => (Argument(EtcdUrls.AdvertiseClientFlag) ?? KubeadmDefault(EtcdUrls.AdvertiseClientFlag)) is var urls
+        && EtcdUrls.MainUrl(urls, Url.Host) is { } url ? url
+        : throw Unrepresentable(EtcdUrls.AdvertiseClientFlag, urls, "an https URL that clients can reach");
 
-    private string KubeadmDefault(string name, EtcdMember member) => name switch
+    private static bool IsOnly(string values, string expected)
+        => values.Split(',', StringSplitOptions.TrimEntries).All(value => MemberUrl.Canonical(value) == expected);
+
+    private EtcdNameValue[] UnlessGenerated(string flag, MemberUrl generated)
+        => (Argument(flag) ?? KubeadmDefault(flag)) is var urls && IsOnly(urls, generated.ToString()) ? [] : [new(flag, urls)];
+
+    private string KubeadmDefault(string name) => name switch
     {
         "name" => Name,
         "initial-cluster-state" => "new",
-        "listen-client-urls" => $"https://{EtcdUrls.HostAndPort(Loopback, 2379)},https://{EtcdUrls.HostAndPort(member.Address, 2379)}",
-        "advertise-client-urls" => "https://" + EtcdUrls.HostAndPort(member.Address, 2379),
-        _ => "https://" + EtcdUrls.HostAndPort(member.Address, 2380),
+        "listen-client-urls" => $"https://{EtcdUrls.HostAndPort(Loopback, 2379)},https://{EtcdUrls.HostAndPort(Address, 2379)}",
+        "advertise-client-urls" => "https://" + EtcdUrls.HostAndPort(Address, 2379),
+        _ => "https://" + EtcdUrls.HostAndPort(Address, 2380),
     };
 
     private string Loopback => IpLiteral.IsIPv6(Address) ? "::1" : "127.0.0.1";
@@ -170,8 +167,10 @@ internal sealed class KubeadmMember
     {
         (string Name, MemberUrl Url)[] members =
         [
-            .. cluster.Split(',').Select(entry => entry.Split('=', 2)).Select(pair =>
-                pair.Length == 2 && pair[0] == pair[0].Trim() && MemberUrl.Parse(pair[1]) is { Scheme: "https" } url
+            // etcd skips an empty entry, but takes a blank after a comma as part of the next name (types.NewURLsMap).
+            .. cluster.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(entry => entry.Split('=', 2)).Select(pair =>
+                pair[0] != pair[0].Trim() ? throw Unrepresentable("initial-cluster", cluster, $"the list without the blank at '{pair[0]}'")
+                : pair.Length == 2 && MemberUrl.Parse(pair[1]) is { Scheme: "https" } url
                     && (url.IsAddress || DnsNames.IsSubdomain(url.Host))
                     ? (pair[0], url)
                     : throw Unrepresentable("initial-cluster", string.Join('=', pair), "name=https://address-or-name:port")),

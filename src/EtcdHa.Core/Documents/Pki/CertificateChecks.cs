@@ -10,8 +10,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 /// <remarks>
 /// Most checks in this class mirror a check that etcd performs through Go's crypto/x509 package (Go 1.24). The comment on each such check
-/// names the corresponding Go function. A CA's path length constraint is not checked. That constraint limits only intermediate CAs, and the
-/// etcd CA signs leaf certificates directly.
+/// names the corresponding Go function. A CA's path length constraint is not checked.
 /// </remarks>
 internal static class CertificateChecks
 {
@@ -42,7 +41,7 @@ internal static class CertificateChecks
             certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null,
             // Check that the CA signed the certificate, because etcd rejects it otherwise (CheckSignatureFrom, checkSignature and
             // checkNameConstraints in Go's crypto/x509).
-            WhyNotSignedBy(certificate, caPem),
+            CertificateChain.Verify(CertificateDocument.ReadAll(certificatePem), CertificateDocument.ReadAll(caPem), now).Problem,
             // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
             WrongKey(certificate, key),
             // Check the certificate's key algorithm. etcd itself is less strict, and rejects only keys on unsupported elliptic curves
@@ -51,8 +50,10 @@ internal static class CertificateChecks
             // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
             // crypto/x509).
             UnsupportedExtensionProblem(certificate.Extensions),
-            // The certificate must have the expected common name. This rule is EtcdHa's own; etcd does not enforce it.
-            certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
+            // etcd checks the common name only if a flag restricts it (--peer-cert-allowed-cn).
+            profile.AllowedCommonNames.Count == 0 || profile.AllowedCommonNames.Contains(certificate.CommonName) ? null
+                : $"common name is '{certificate.CommonName}', not '{string.Join("' or '", profile.AllowedCommonNames)}'",
+
             // Check that the certificate has the required SANs and extended key usages, because etcd verifies both (VerifyHostname and
             // checkChainForKeyUsage in Go's crypto/x509).
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
@@ -94,21 +95,14 @@ internal static class CertificateChecks
         return [.. findings.OfType<string>()];
     }
 
-    /// <summary>Returns the problems with a CA. The list is empty if the CA is valid.</summary>
-    /// <param name="key">The public part of the CA's private key, or null for an external CA whose key is not available.</param>
-    public static IReadOnlyList<CertificateFinding> CheckCa(string certificatePem, CertificateKey? key, DateTimeOffset now)
+    /// <summary>Returns the reasons why etcd would not accept a certificate as an issuer. A null item is a check that passed.</summary>
+    public static CertificateFinding?[] IssuerProblems(ExtensionValues extensions)
     {
-        if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
-        {
-            return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
-        }
-
         // Go checks the extended key usage of every certificate in a chain, so the CA must allow serverAuth and clientAuth too.
-        ExtensionValues extensions = certificate.Extensions;
         IReadOnlyList<string> uses = extensions.ExtendedKeyUsages;
         bool allowsUse = uses.Count == 0 || uses.Contains(Oids.AnyExtendedKeyUsage)
             || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
-        CertificateFinding?[] findings =
+        return
         [
             // Check that the certificate is a CA and may sign certificates. Otherwise, etcd rejects the certificates that it signed
             // (CheckSignatureFrom in Go's crypto/x509).
@@ -122,6 +116,21 @@ internal static class CertificateChecks
             // Check for unknown critical extensions, because etcd rejects a CA that has one (processExtensions and isValid in Go's
             // crypto/x509).
             UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
+        ];
+    }
+
+    /// <summary>Returns the problems with a CA. The list is empty if the CA is valid.</summary>
+    /// <param name="key">The public part of the CA's private key, or null for an external CA whose key is not available.</param>
+    public static IReadOnlyList<CertificateFinding> CheckCa(string certificatePem, CertificateKey? key, DateTimeOffset now)
+    {
+        if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
+        {
+            return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
+        }
+
+        CertificateFinding?[] findings =
+        [
+            .. IssuerProblems(certificate.Extensions),
             // Check that every certificate in the CA file can be parsed, because etcd parses all of them when it loads the file
             // (tlsutil.NewCertPool).
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
@@ -170,7 +179,7 @@ internal static class CertificateChecks
         => CertificateDocument.TryRead(caPem, out _) is { } ca
             ? Forbidden(ca, profiles.SelectMany(p => p.AlternativeNames)) : null;
 
-    private static string? Forbidden(CertificateDocument ca, IEnumerable<AlternativeName> names)
+    internal static string? Forbidden(CertificateDocument ca, IEnumerable<AlternativeName> names)
     {
         AlternativeName[] forbidden =
             [.. names.Distinct().Where(name => ca.Extensions.NameConstraints?.Forbids(name) == true)];
@@ -188,31 +197,10 @@ internal static class CertificateChecks
                 + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
     // As in Go, a certificate is still valid exactly at NotBefore and at NotAfter.
-    private static string? ValidityProblem(CertificateDocument certificate, DateTimeOffset now)
+    internal static string? ValidityProblem(CertificateDocument certificate, DateTimeOffset now)
         => now > certificate.NotAfter ? $"expired on {Time(certificate.NotAfter)}"
             : now < certificate.NotBefore ? $"not valid before {Time(certificate.NotBefore)}"
             : null;
-
-    /// <summary>
-    /// Returns the reason why no CA in the CA file is a valid signer of the certificate, or null if there is a valid signer.
-    /// </summary>
-    internal static string? WhyNotSignedBy(CertificateDocument certificate, string caPem)
-    {
-        string? first = null;
-        foreach (CertificateDocument? ca in CertificateDocument.ReadAll(caPem))
-        {
-            string? reason = ca is null ? "the CA's certificate is damaged"
-                : certificate.WhyNotSignedBy(ca) ?? Forbidden(ca, certificate.Extensions.AlternativeNames);
-            if (reason is null)
-            {
-                return null;
-            }
-
-            first ??= reason;
-        }
-
-        return first ?? "the CA file contains no certificate in PEM format";
-    }
 
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
         => key is null ? "the key is missing"

@@ -20,6 +20,18 @@ internal sealed record CertificateProfile(
     /// </summary>
     public string? Organization { get; init; }
 
+    /// <summary>The DER-encoded subject to use instead of the organization and the common name; null for kubeadm's subject.</summary>
+    public byte[]? Subject { get; init; }
+
+    /// <summary>The common names that etcd accepts for this certificate. Empty if etcd accepts any.</summary>
+    public IReadOnlyList<string> AllowedCommonNames { get; init; } = [];
+
+    /// <summary>The SANs that a new certificate gets, but that nobody connects to, such as localhost. They may be missing.</summary>
+    public IReadOnlyList<string> OptionalNames { get; init; } = [];
+
+    /// <summary>The SANs without which a connection would fail, and those that the topology lists.</summary>
+    public IEnumerable<AlternativeName> RequiredNames => AlternativeNames.Where(name => !OptionalNames.Contains(name.Value));
+
     /// <summary>The DNS SANs followed by the IP SANs.</summary>
     public IReadOnlyList<AlternativeName> AlternativeNames =>
     [
@@ -44,4 +56,21 @@ internal sealed record CertificateProfile(
     /// The certificate request file, such as <c>etcd/server.csr</c>. It stays on the workstation and is not copied to a host.
     /// </summary>
     public string RequestFile => Name + ".csr";
+
+    /// <summary>
+    /// Returns the profile for renewing a certificate. The new certificate keeps the subject, and does not get optional SANs that the old
+    /// one lacks. A client certificate keeps its SANs, because a topology cannot list them.
+    /// </summary>
+    public CertificateProfile Renewing(CertificateDocument old)
+    {
+        IReadOnlyList<AlternativeName> had = old.Extensions.AlternativeNames;
+        AlternativeName[] names =
+            ServerAuth ? [.. AlternativeNames.Where(name => had.Contains(name) || RequiredNames.Contains(name))] : [.. had];
+        return this with
+        {
+            Subject = AllowedCommonNames.Count == 0 || AllowedCommonNames.Contains(old.CommonName) ? old.SubjectName : null,
+            DnsNames = [.. names.Where(name => name.Kind == AlternativeName.Dns).Select(name => name.Value)],
+            IPAddresses = [.. names.Where(name => name.Kind == AlternativeName.IP).Select(name => IPAddress.Parse(name.Value))],
+        };
+    }
 }

@@ -26,8 +26,8 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         }
 
         CertificateDocument[] chain = [.. CertificateDocument.ReadAll(pem).OfType<CertificateDocument>()];
-        CertificateDocument? ca = caPem is null ? null : CaOf(chain, caPem);
-        bool isOfAnotherCa = caPem is not null && ca is null;
+        (CertificateDocument? ca, string? untrusted) =
+            caPem is null ? default : CertificateChain.Verify(chain, CertificateDocument.ReadAll(caPem), now);
         return place with
         {
             Subject = certificate.Subject,
@@ -45,9 +45,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             Findings =
             [
                 .. OfTime(certificate, ca),
-                .. isOfAnotherCa
-                    ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, caPem!)!)]
-                    : Array.Empty<EtcdCertificateFinding>(),
+                .. untrusted is null ? Array.Empty<EtcdCertificateFinding>() : [new(EtcdCertificateState.WrongCa, untrusted)],
                 .. place.Name == KubeadmCertificates.CaName ? OfCa(chain) : OfNames(certificate, profile),
             ],
         };
@@ -90,26 +88,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 
     private static IEnumerable<EtcdCertificateFinding> OfNames(CertificateDocument certificate, CertificateProfile? profile)
     {
-        string missing = string.Join(", ", profile?.AlternativeNames.Except(certificate.Extensions.AlternativeNames) ?? []);
+        string missing = string.Join(", ", profile?.RequiredNames.Except(certificate.Extensions.AlternativeNames) ?? []);
         return missing.Length == 0 ? [] : [new(EtcdCertificateState.SanMissing, $"SAN missing: {missing}")];
-    }
-
-    private static CertificateDocument? CaOf(CertificateDocument[] chain, string caPem)
-    {
-        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(caPem).OfType<CertificateDocument>()];
-        for (int i = 0; i < chain.Length; i++)
-        {
-            if (Array.Find(cas, ca => chain[i].WhyNotSignedBy(ca) is null) is { } found)
-            {
-                return found;
-            }
-
-            if (i + 1 == chain.Length || chain[i].WhyNotSignedBy(chain[i + 1]) is not null)
-            {
-                break;
-            }
-        }
-
-        return null;
     }
 }

@@ -11,6 +11,11 @@ internal static class DistinguishedName
     /// <summary>Returns the DER-encoded subject name for the certificate that <paramref name="profile"/> describes.</summary>
     public static byte[] Of(CertificateProfile profile)
     {
+        if (profile.Subject is { } subject)
+        {
+            return subject;
+        }
+
         AsnWriter writer = new(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {

@@ -66,11 +66,29 @@ internal static class KubeadmCertificates
     public static IReadOnlyList<CertificateProfile> LeavesOf(EtcdTopology topology, EtcdMember member)
     {
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
+        string[] automatic = [member.Name, "localhost", "127.0.0.1", "::1"];
+        IReadOnlyList<string> server = CertificateSans.Server(topology, member), peer = CertificateSans.Peer(topology, member);
+        (server, peer) = member.HasOneCertificate(topology) ? ([.. server.Union(peer)], [.. server.Union(peer)]) : (server, peer);
+        string[] allowed = member.ExtraValue(topology, "peer-cert-allowed-cn")?.Split(',') ?? [];
+
+        // Clients in a network of their own never connect to the address that the peers use.
+        string[] unused = member.ExtraValue(topology, EtcdUrls.AdvertiseClientFlag) is null ? [] :
+        [
+            .. new[] { member.Address, member.DnsName ?? "" }
+                .Except([member.ClientHost(topology), MemberUrl.Parse(member.ListenClientUrl(topology))!.Host, .. member.ServerCertSans]),
+        ];
+        CertificateProfile ofPeer = Serving(PeerName, member, peer, rules) with
+        {
+            OptionalNames = [.. automatic.Except(peer)],
+            AllowedCommonNames = allowed,
+            CommonName = allowed.Length == 0 || allowed.Contains(member.Name) ? member.Name : allowed[0],
+        };
         return
         [
             // The server certificate needs clientAuth, because etcd's gateway uses it to connect to etcd's own port (etcd#9147).
-            Serving(ServerName, member, CertificateSans.Server(topology, member), rules),
-            Serving(PeerName, member, CertificateSans.Peer(topology, member), rules),
+            member.HasOneCertificate(topology) ? ofPeer with { Name = ServerName }
+                : Serving(ServerName, member, server, rules) with { OptionalNames = [.. automatic.Except(server), .. unused] },
+            ofPeer,
             Client(HealthcheckClientName, HealthcheckClientUser, rules),
             Client(ApiServerClientName, "kube-apiserver-etcd-client", rules),
         ];

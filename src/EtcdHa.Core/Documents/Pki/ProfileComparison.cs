@@ -11,7 +11,7 @@ internal static class ProfileComparison
     public static IEnumerable<string> Differences(ExtensionValues extensions, CertificateProfile profile, bool isStrict)
     {
         IReadOnlyList<AlternativeName> names = profile.AlternativeNames;
-        string missing = string.Join(", ", names.Except(extensions.AlternativeNames));
+        string missing = string.Join(", ", (isStrict ? names : profile.RequiredNames).Except(extensions.AlternativeNames));
         if (missing.Length > 0)
         {
             yield return $"SAN missing: {missing}";

@@ -71,6 +71,20 @@ internal sealed class SnapshotContent
         return DataPosition.Of(content._snapshot with { Revision = content._revision });
     }
 
+    /// <summary>Reads only the member list.</summary>
+    /// <exception cref="SnapshotDamageException">One of its pages is damaged.</exception>
+    public static IReadOnlyList<EtcdSnapshotMember> ReadMembers(Stream file, CancellationToken cancellationToken)
+    {
+        var database = new BoltDatabase(file, cancellationToken);
+        var content = new SnapshotContent(new() { Path = "", Length = file.Length, Sha256 = "" });
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name == "members"))
+        {
+            database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value));
+        }
+
+        return content._members;
+    }
+
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
         => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
             ? buckets

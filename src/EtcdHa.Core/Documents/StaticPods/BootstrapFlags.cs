@@ -7,36 +7,27 @@ namespace EtcdHa.Core.Documents.StaticPods;
 /// </summary>
 internal static class BootstrapFlags
 {
-    private const string Flags = "    - --initial-cluster";
+    public static IReadOnlyList<string> Names { get; } = ["initial-cluster", InitialClusterState.Flag, MemberArguments.InitialClusterToken];
+
+    public static bool Includes(string flag) => Names.Contains(flag);
 
     /// <summary>
-    /// Chooses between a host's existing etcd manifest and the desired manifest. Returns the existing manifest if the two differ only in
-    /// the flag order or in the <c>--initial-cluster*</c> flags. For any other difference, returns the desired manifest. Keeping the
-    /// existing manifest avoids a needless restart after a membership change: etcd ignores the <c>--initial-cluster*</c> flags after its
-    /// first start.
+    /// Chooses between a host's existing etcd manifest and the desired manifest. Returns the existing manifest if the two are equivalent
+    /// (see <see cref="EtcdPod"/>), which avoids a needless restart. Once the cluster exists, the <c>--initial-cluster*</c> flags are
+    /// ignored, because a membership change makes them outdated.
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)
-    {
-        if (found is null)
-        {
-            return desired;
-        }
+        => found is not null && AreEquivalent(desired, found, flag => IsIgnored(topology, flag)) ? found : desired;
 
-        // Sort etcd's flags in the new manifest into the same order as in the host's current manifest. If the two manifests differ only in
-        // comments or formatting, a different flag order would restart the pod needlessly.
-        string ordered = FlagOrder.Like(desired, found);
-        return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
-            : ManifestDifference.IsSamePod(ordered, found) ? ordered
-            : desired;
-    }
+    /// <summary>Checks whether a flag may differ from the topology.</summary>
+    public static bool IsIgnored(EtcdTopology topology, string flag)
+        => topology.ClusterId is null ? flag == InitialClusterState.Flag : Includes(flag);
 
-    /// <summary>
-    /// Checks whether two etcd manifests are equal. The comparison ignores the order of etcd's flags and all <c>--initial-cluster*</c>
-    /// flags.
-    /// </summary>
-    public static bool AreEquivalent(string desired, string found) => Rest(FlagOrder.Like(desired, found)).SequenceEqual(Rest(found));
+    /// <summary>Checks whether two etcd manifests are equivalent apart from their <c>--initial-cluster*</c> flags.</summary>
+    public static bool AreEquivalent(string desired, string found) => AreEquivalent(desired, found, Includes);
 
-    private static IEnumerable<string> Rest(string manifest)
-        => manifest.Split('\n').Where(line => !line.StartsWith(Flags, StringComparison.Ordinal));
+    private static bool AreEquivalent(string desired, string found, Func<string, bool> isIgnored)
+        => InitialClusterState.AreEquivalent(desired, found)
+        || (EtcdPod.Parse(desired) is { } one && EtcdPod.Parse(found) is { } other && one.IsEquivalentTo(other, isIgnored));
 }

@@ -44,7 +44,11 @@ internal sealed class EtcdCommandLine
     public static string? CertificatesDirectoryOf(string? caFile)
     {
         const string CaFileSuffix = "/etcd/ca.crt";
-        return caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
+        string? directory = caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
+
+        // A path such as /etc/etcd/ca.crt only looks like kubeadm's. Its parent folder is shared with other programs.
+        return directory is "" or "/etc" or "/etc/kubernetes" or "/etc/pki" or "/etc/ssl" or "/opt" or "/srv" or "/var/lib" ? null
+            : directory;
     }
 
     public static EtcdCommandLine Read(IEnumerable<string> arguments, IEnumerable<string> environment, IEnumerable<string> configLines)

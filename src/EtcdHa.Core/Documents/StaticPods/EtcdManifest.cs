@@ -1,16 +1,102 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+using Json.Patch;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Generates the etcd static pod manifest, byte for byte as <c>kubeadm init phase etcd local</c> does (kubeadm source:
 /// phases/etcd/local.go). To get the same output from kubeadm, use the topology's Kubernetes version and the configuration file from
-/// <see cref="KubeadmConfigWriter"/>.
+/// <see cref="KubeadmConfigWriter"/>. The settings that such a file cannot express, such as patches, are applied afterwards.
 /// </summary>
 internal static class EtcdManifest
 {
     /// <summary>Returns the text of a member's static pod manifest (<c>etcd.yaml</c>), with LF line endings.</summary>
-    /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
-    public static string Write(EtcdTopology topology, EtcdMember member)
-        => EtcdPodWriter.Write(EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member)));
+    /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown, or <c>PatchInvalid</c>.</exception>
+    public static string Write(EtcdTopology topology, EtcdMember member) => Write(topology, member, SpecOf(topology, member));
+
+    public static string Write(EtcdTopology topology, EtcdMember member, EtcdPodSpec spec)
+        => Customize(topology, member, EtcdPodWriter.Write(spec));
+
+    public static EtcdPodSpec SpecOf(EtcdTopology topology, EtcdMember member) => EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member));
+
+    /// <summary>Returns the user that a member's etcd runs as. Only a patch can make it another user than root.</summary>
+    public static UnixUser UserOf(EtcdTopology topology, EtcdMember member)
+        => topology.Patches.Count + member.Patches.Count == 0 ? default : EtcdPod.Parse(Write(topology, member))!.User;
+
+    /// <summary>Applies the topology's image, omitted flags, volume for the write-ahead log, and patches to kubeadm's manifest.</summary>
+    /// <exception cref="EtcdTopologyException"><c>PatchInvalid</c>.</exception>
+    public static string Customize(EtcdTopology topology, EtcdMember member, string manifest)
+    {
+        EtcdTopology own = topology.For(member);
+        string? log = WalVolume.Of(topology, member);
+        bool hasOwnImage = (own.ImageName ?? own.ImageDigest) is not null;
+        if (own.Patches.Count + own.OmittedArgs.Count == 0 && log is null && !hasOwnImage)
+        {
+            return manifest;
+        }
+
+        JsonObject pod = EtcdPod.JsonOf(manifest);
+        JsonObject container = EtcdPod.ContainerOf(pod);
+        container["image"] = hasOwnImage ? EtcdImage.For(own) : $"{container["image"]}";
+        Omitted(own).ToList().ForEach(flag => new PodFlags(container)[flag] = null);
+        if (log is not null)
+        {
+            var directory = new JsonObject { ["path"] = log, ["type"] = "DirectoryOrCreate" };
+            container["volumeMounts"]!.AsArray().Add(new JsonObject { ["mountPath"] = log, ["name"] = "etcd-wal" });
+            pod["spec"]!["volumes"]!.AsArray().Add(new JsonObject { ["hostPath"] = directory, ["name"] = "etcd-wal" });
+        }
+
+        string unpatched = YamlJson.Write(pod);
+        string patched = YamlJson.Write(own.Patches.Aggregate(pod, Apply));
+        return WhyUnsafe(EtcdPod.Parse(unpatched)!, EtcdPod.Parse(patched)) is { } reason
+            ? throw new EtcdTopologyException(EtcdError.PatchInvalid, $"the manifest of {member}", reason) { Subject = member }
+            : patched;
+    }
+
+    // etcd 3.6 renamed two of kubeadm's default flags. Omitting one name omits the other too, so that an upgrade does not add the flag.
+    private static IEnumerable<string> Omitted(EtcdTopology own)
+    {
+        var shape = new EtcdManifestShape { ChecksCorruption = true, NotifiesWatchProgress = true };
+        return shape.RenamedArguments(false).Zip(shape.RenamedArguments(true), (old, now) => new[] { old.Name, now.Name })
+            .Where(names => names.Any(own.OmittedArgs.Contains)).SelectMany(names => names)
+            .Union(own.OmittedArgs).Except(own.ExtraArgs.Select(argument => argument.Name));
+    }
+
+    private static JsonObject Apply(JsonObject pod, EtcdPatch patch)
+    {
+        JsonNode content = PatchFields.Parse(patch);
+        if (patch.Type != EtcdPatchType.Json)
+        {
+            StrategicMergePatch.Apply(pod, content.AsObject(), mergesLists: patch.Type == EtcdPatchType.Strategic);
+            return pod;
+        }
+
+        try
+        {
+            PatchResult result = content.Deserialize<JsonPatch>()!.Apply(pod);
+            return result is { IsSuccess: true, Result: JsonObject patched } ? patched
+                : throw new EtcdTopologyException(
+                    EtcdError.PatchInvalid, patch.Content, result.Error?.TrimEnd('.') ?? "the result is no pod");
+        }
+        catch (Exception e) when (e is JsonException or Json.Pointer.PointerParseException or InvalidOperationException)
+        {
+            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, patch.Content, e.Message.TrimEnd('.'));
+        }
+    }
+
+    // All other code takes a member's identity, image and paths from the topology's fields, so a patch must not change them.
+    private static string? WhyUnsafe(EtcdPod before, EtcdPod? after)
+        => after is not { StartsEtcdDirectly: true } ? "the first container no longer runs etcd"
+            : after.Image != before.Image ? "the patches change the image"
+            : before.Settings.Keys.Union(after.Settings.Keys).Where(IsReserved).FirstOrDefault(flag =>
+                before.Settings.GetValueOrDefault(flag) != after.Settings.GetValueOrDefault(flag)) is { } changed
+                ? $"the patches change --{changed}, or the volume that it refers to"
+            : null;
+
+    private static bool IsReserved(string flag) => ArgumentRules.IsOwned(flag) || ArgumentRules.IsLocation(flag) || flag == WalVolume.Flag;
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
@@ -8,15 +9,11 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
     public const string Image = "image";
 
     /// <summary>Compares the images and flags of two manifests. Other differences are not reported.</summary>
-    /// <returns>The differences, or null if the actual manifest is not a pod with a command.</returns>
-    public static IReadOnlyList<ManifestDifference>? Between(string expected, string actual)
-        => Read(actual) is { } found && Read(expected) is { } desired
-            ?
-            [
-                .. desired.Image == found.Image ? [] : new[] { new ManifestDifference(Image, desired.Image, found.Image) },
-                .. OfFlags(desired.Command, found.Command),
-            ]
-            : null;
+    public static IReadOnlyList<ManifestDifference> Between(EtcdPod expected, EtcdPod actual) =>
+    [
+        .. EtcdImage.AreSame(expected.Image, actual.Image) ? [] : new[] { new ManifestDifference(Image, expected.Image, actual.Image) },
+        .. OfFlags(expected.FlagLines(_ => false), actual.FlagLines(_ => false)),
+    ];
 
     /// <summary>
     /// Returns the flags that differ between two command lines. If a flag occurs several times, all of its values are compared.
@@ -64,9 +61,8 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
     };
 
     private static Dictionary<string, string> Flags(IEnumerable<string> command)
-        => command.Where(a => a.StartsWith('-')).Select(a => a.TrimStart('-').Split('=', 2))
-            .GroupBy(a => "--" + a[0], StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => string.Join(" and ", g.Select(a => a.Length > 1 ? a[1] : "true")), StringComparer.Ordinal);
+        => EtcdCommandLine.Flags(command).GroupBy(flag => "--" + flag.Name, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => string.Join(" and ", g.Select(flag => flag.Value)), StringComparer.Ordinal);
 
     private static (string? Image, IReadOnlyList<string> Command)? Read(string manifest)
     {

@@ -2,22 +2,19 @@ using System.Net;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Builds a topology from the etcd manifests of a running cluster. This class generates manifests from several candidate topologies, and
 /// picks the candidate whose manifests are closest to the existing manifests. If the cluster was built by following the kubeadm HA etcd
-/// guide, the generated manifests equal the existing manifests. If they differ, <see cref="ManifestDifference"/> reports the differences.
+/// guide, the generated manifests equal the existing manifests. Any remaining differences become patches.
 /// </summary>
 internal static class ManifestImport
 {
     private const string InitialCluster = "initial-cluster";
     private const string ListenPeerUrls = "listen-peer-urls";
-
-    // The text between the repository and the tag in an etcd image reference, as in registry.k8s.io/etcd:3.6.8-0. Mirrors of that image use
-    // the same text.
-    private const string ImageName = "/etcd:";
 
     /// <summary>Builds a topology from the members of a running cluster.</summary>
     /// <param name="members">All members of the cluster. A bootstrap setting, such as initial-cluster-token, is taken from the first member
@@ -28,8 +25,11 @@ internal static class ManifestImport
     {
         ObservedPod[] pods =
             [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unrepresentable(m, "manifest", "", "a pod that runs etcd"))];
-        (string repository, string tag) = ImageOf(members[0], pods[0]);
-        (string Name, string Url)[] cluster = Cluster(members, pods);
+        Dictionary<string, EtcdPod> manifests = members.ToDictionary(m => m.Name, m => EtcdPod.Parse(m.Manifest)!);
+        (string repository, string name, string tag, string? digest) = ImageOf(members[0], pods[0], settings);
+        (string Name, string Url)[] cluster = Cluster(members, pods, settings);
+        EtcdPatch mounts = ManifestPatches.MountsOf(manifests.Values);
+        string[] canonical = [.. members.Select(m => YamlJson.Write(EtcdPod.JsonOf(m.Manifest)))];
         string[] shared = [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
         Found[] found = [.. members.Zip(pods, (member, pod) => new Found(member, pod, cluster, shared))];
         string? token = found.Select(f => f.Token).FirstOrDefault(t => t is not null);
@@ -48,11 +48,12 @@ internal static class ManifestImport
                     HealthCheckTimeout = pods[0].HealthCheckTimeout,
                 };
                 ValidatedTopology topology = KubeadmConfigImport.Join(
-                    [.. found.Select(f => new KubeadmConfigFile(f.Member.Source, f.Config(common, token), []))]);
-                (string Written, string Found)[] manifests = [.. members.Select(m => (Written(topology.Topology, m), m.Manifest))];
-                Candidate candidate = new(topology, manifests.Sum(m => Distance(m.Written, m.Found)), isDefaultTag, version)
+                    [.. found.Select(f => new KubeadmConfigFile(f.Member.Source, f.Config(common, token), []))],
+                    joined => joined with { Patches = [mounts], ManagedBy = settings.ManagedBy });
+                (string Written, string Found)[] texts = [.. members.Zip(canonical, (m, text) => (Written(topology.Topology, m), text))];
+                Candidate candidate = new(topology, texts.Sum(m => Distance(m.Written, m.Found)), isDefaultTag, version)
                 {
-                    HasSameFlagOrder = manifests.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
+                    HasSameFlagOrder = texts.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
                 };
                 best = best is null || candidate.IsBetterThan(best, settings) ? candidate : best;
             }
@@ -65,11 +66,36 @@ internal static class ManifestImport
         }
 
         ValidatedTopology read = best?.Topology ?? throw refusal!;
-        return read with { Warnings = [.. found.SelectMany(f => f.ImportWarnings), .. read.Warnings] };
+        EtcdTopology result = WithAbsentMembers(read.Topology with { Patches = [] }, members[0].Name, settings);
+        result = name == EtcdImage.DefaultName && digest is null ? result
+            : EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
+        return new(
+            settings.ManagedBy == EtcdManager.Systemd ? result : ManifestPatches.Add(result, manifests),
+            [.. found.SelectMany(f => f.ImportWarnings), .. read.Warnings]);
+    }
+
+    // Copies the arguments of one member to the absent members. An address in a second network cannot be guessed, so it is left out.
+    private static EtcdTopology WithAbsentMembers(EtcdTopology topology, string modelName, ObservedSettings settings)
+    {
+        EtcdMember model = topology.Members.First(m => m.Name == modelName);
+        return topology with
+        {
+            Members =
+            [
+                .. topology.Members.Select(member => settings.AbsentMembers.All(absent => absent.Name != member.Name) ? member : member with
+                {
+                    ExtraArgs =
+                    [
+                        .. model.At(member.Address).ExtraArgs
+                            .Where(argument => EtcdUrls.Parse(argument.Value).All(url => url.IsLocal || url.Host == member.Address)),
+                    ],
+                }),
+            ],
+        };
     }
 
     private static string Written(EtcdTopology topology, ObservedMember member)
-        => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
+        => EtcdPodWriter.Write(EtcdManifest.SpecOf(topology, topology.Members.First(m => m.Name == member.Name)));
 
     // Returns a score that measures how much two manifests differ. Each line that appears in only one of the manifests raises the score.
     // Manifests that are identical apart from the order of their etcd flags have the score 0.
@@ -119,21 +145,20 @@ internal static class ManifestImport
         };
     }
 
-    private static (string Repository, string Tag) ImageOf(ObservedMember member, ObservedPod pod)
-    {
-        int name = pod.Image?.LastIndexOf(ImageName, StringComparison.Ordinal) ?? -1;
-        return name > 0 && !pod.Image!.Contains('@', StringComparison.Ordinal)
-            ? (pod.Image[..name], pod.Image[(name + ImageName.Length)..])
-            : throw Unrepresentable(member, "image", pod.Image ?? "", "repository/etcd:tag");
-    }
+    private static (string Repository, string Name, string Tag, string? Digest) ImageOf(
+        ObservedMember member, ObservedPod pod, ObservedSettings settings)
+        => EtcdImage.Parse(pod.Image ?? "") is { } image && (image.Tag ?? (image.Digest is null ? null : settings.EtcdVersion)) is { } tag
+            ? (image.Repository, image.Name, tag, image.Digest)
+            : throw Unrepresentable(member, "image", pod.Image ?? "", "the image as repository/name:tag");
 
     // Returns the name and peer URL of each member, in the order in which the --initial-cluster flag lists them. The order comes from the
     // manifest with the longest list, because older manifests do not list members that were added later.
-    private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
+    private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods, ObservedSettings settings)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
             .MaxBy(cluster => cluster.Length)!;
-        return [.. members.SelectMany(m => m.PeerUrls, (member, url) => (member.Name, url)).OrderBy(m => PlaceOf(m.url))];
+        IEnumerable<(string Name, string Url)> inspected = members.SelectMany(m => m.PeerUrls, (member, url) => (member.Name, url));
+        return [.. inspected.Concat(settings.AbsentMembers).OrderBy(m => PlaceOf(m.Item2))];
 
         int PlaceOf(string url)
             => Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal)) is var i and >= 0 ? i : order.Length;
@@ -192,7 +217,7 @@ internal static class ManifestImport
                 [
                     new(InitialCluster, string.Join(',', Cluster.Select(m => $"{m.Name}={m.Url}"))),
                     .. token is null ? [] : new[] { new EtcdNameValue(MemberArguments.InitialClusterToken, token) },
-                    .. AdvertisedUrl() is { } url ? new[] { new EtcdNameValue("advertise-client-urls", url) } : [],
+                    .. Locations(defaults),
                     .. OwnArguments(defaults),
                 ],
                 ExtraEnvs = [.. Pod.Environment.Where(e => !IsFlag(e, defaults))],
@@ -200,13 +225,13 @@ internal static class ManifestImport
         }
 
         private static string? SettingOf(ObservedMember member, ObservedPod pod, string flag)
-            => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag];
+            => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag]
+                ?? pod.Environment.LastOrDefault(
+                    variable => ArgumentRules.FlagOf(variable.Name) == flag && variable.FieldPath is null)?.Value;
 
         private string? DataDirectory()
         {
-            // If --data-dir in the manifest contains a variable, take the expanded value from the running etcd process.
-            string? directory = SettingOf(Member, Pod, "data-dir");
-            directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
+            string? directory = Expanded("data-dir");
             return directory is null || PodVolumes.IsOnHost(directory) ? directory
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
@@ -220,8 +245,13 @@ internal static class ManifestImport
                 [.. Pod.Flags.Select(f => f.Name).TakeWhile(name => name is not (InitialCluster or "advertise-client-urls"))];
             bool extrasComeLast = leading.Contains("cert-file") && leading.Contains("peer-cert-file")
                 && leading.SequenceEqual(leading.Order(StringComparer.Ordinal));
-            return Pod.Flags.Where((flag, i) => !ArgumentRules.IsOwned(flag.Name)
-                && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
+            IEnumerable<EtcdNameValue> variables =
+                Pod.Environment.Where(variable => variable.FieldPath is null && IsFlag(variable, defaults))
+                .Select(variable => new EtcdNameValue(ArgumentRules.FlagOf(variable.Name)!, variable.Value)).Except(defaults);
+            return Pod.Flags
+                .Where((flag, i) => (extrasComeLast && i > leading.Length) || !defaults.Contains(flag)
+                    || Pod.Flags.Count(f => f.Name == flag.Name) > 1)
+                .Concat(variables).Where(flag => !ArgumentRules.IsOwned(flag.Name) && !ArgumentRules.IsLocation(flag.Name));
         }
 
         // Checks whether an environment variable of an imported etcd pod sets an option that EtcdHa already sets with a command-line flag.
@@ -229,14 +259,25 @@ internal static class ManifestImport
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
-        // Returns one of the member's advertised client URLs. If there are several, the URL with the same host as the peer URL is
-        // preferred.
-        private string? AdvertisedUrl()
+        // Returns the member's URL flags, and the certificate paths that differ from kubeadm's. An unknown URL is taken to be the usual
+        // one.
+        private IEnumerable<EtcdNameValue> Locations(EtcdNameValue[] defaults)
         {
-            string? host = MemberUrl.Parse(Member.PeerUrls[0])?.Host;
-            return Member.ClientUrls.FirstOrDefault(url => MemberUrl.Parse(url) is { } parsed && parsed.Host == host)
-                ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
+            string advertised = Member.ClientUrls.Count > 0 ? string.Join(',', Member.ClientUrls)
+                : $"{MemberUrl.Parse(Member.PeerUrls[0])! with { Port = 2379 }}";
+            foreach (EtcdNameValue flag in defaults.Where(flag => ArgumentRules.IsLocation(flag.Name)))
+            {
+                string? value = Expanded(flag.Name) ?? (flag.Name == EtcdUrls.AdvertiseClientFlag ? advertised : null);
+                if (value is not null && (value != flag.Value || EtcdUrls.Flags.Contains(flag.Name)))
+                {
+                    yield return new(flag.Name, value);
+                }
+            }
         }
+
+        // If the manifest's value contains a variable, the running etcd process has the expanded value.
+        private string? Expanded(string flag) => SettingOf(Member, Pod, flag) is var value
+            && value?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?[flag] ?? value : value;
 
         // Returns the member's IP address. The method looks for an IP address in the member's peer URL, then in --listen-peer-urls, and
         // then in the SANs of the peer certificate. kubeadm puts the host's address first among the IP addresses in those SANs.

@@ -40,6 +40,14 @@ internal sealed record ObservedSettings
     /// <summary>The version of the hosts' kubelets, or null if it is unknown.</summary>
     public string? KubeletVersion { get; init; }
 
+    /// <summary>The version that etcd reports, or null. It is needed if the image has no tag.</summary>
+    public string? EtcdVersion { get; init; }
+
+    public EtcdManager ManagedBy { get; init; }
+
+    /// <summary>The members whose hosts could not be inspected. They are assumed to be configured like the others.</summary>
+    public IReadOnlyList<(string Name, string PeerUrl)> AbsentMembers { get; init; } = [];
+
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
     public TimeSpan? CertificateValidity { get; init; }
     public TimeSpan? CaCertificateValidity { get; init; }

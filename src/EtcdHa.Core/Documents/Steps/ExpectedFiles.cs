@@ -27,4 +27,7 @@ internal sealed record ExpectedFiles(
     /// which host keeps that key.
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
+
+    /// <summary>The client certificates and keys that the host of an imported member did not have. etcd does not need them.</summary>
+    public IReadOnlyList<string> Optional { get; init; } = [];
 }

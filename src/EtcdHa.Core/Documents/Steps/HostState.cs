@@ -1,3 +1,5 @@
+using EtcdHa.Core.Documents.StaticPods;
+
 namespace EtcdHa.Core.Documents.Steps;
 
 internal enum PathKind
@@ -19,6 +21,9 @@ internal enum PathKind
 internal sealed record PathState(PathKind Kind, string Owner, int Mode, string Sha256, long ModifiedAt)
 {
     public static PathState Absent { get; } = new(PathKind.Absent, "", 0, "", 0);
+
+    /// <summary>The numeric owner and group; null if the path does not exist.</summary>
+    public UnixUser? Ids { get; init; }
 }
 
 /// <summary>The state of a systemd unit on a host, as systemd reports it.</summary>

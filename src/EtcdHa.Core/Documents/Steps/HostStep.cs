@@ -21,6 +21,9 @@ internal abstract record HostStep
 
     /// <summary>The effect that changing this file, directory or unit has on an etcd member that is running on the host.</summary>
     public virtual StepEffect Effect { get; init; }
+
+    /// <summary>Decides which other owners and modes are acceptable for a file or directory; null if only the step's own are.</summary>
+    public AccessPolicy? Access { get; init; }
 }
 
 /// <summary>
@@ -48,11 +51,14 @@ internal enum StepEffect
 }
 
 /// <summary>Ensures that a directory exists.</summary>
-/// <param name="Enforce">Whether to also set the mode and the owner root:root on an existing directory. If false, an existing directory is
+/// <param name="Enforce">Whether to also set the mode and the owner on an existing directory. If false, an existing directory is
 /// left unchanged, as in kubeadm.</param>
 internal sealed record DirectoryStep(string Path, int Mode, bool Enforce) : HostStep
 {
     public override string Action => "Create directory";
+
+    /// <summary>The default owner, as <c>user:group</c>.</summary>
+    public string Owner { get; init; } = RootOwner;
     public override string Target => Path;
 }
 

@@ -13,7 +13,11 @@ internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Cont
 
 /// <summary>A planned file for a member's certificates directory.</summary>
 /// <param name="Content">The file's content, or null if it has not been generated yet.</param>
-internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
+internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content)
+{
+    public static IReadOnlyList<PlannedFile> Of(IEnumerable<StagedFile> files)
+        => [.. files.Select(file => new PlannedFile(file.RelativePath, file.Content))];
+}
 
 /// <summary>
 /// Describes the files, directories and systemd units that a member's host should have, as lists of <see cref="HostStep"/> objects. Each
@@ -33,6 +37,12 @@ internal static class MemberSteps
     internal const int PrivateDirectoryMode = 0x1C0; // 0700
     internal const int FileMode = 0x1A4; // 0644
     internal const int PrivateFileMode = 0x180; // 0600
+
+    /// <summary>The permission bits that etcd needs for its data directory.</summary>
+    internal const int Write = 7;
+
+    private const int Read = 4;
+    private const int Enter = 1;
 
     /// <summary>
     /// Returns the steps that implement the section "Configure the kubelet to be a service manager for etcd" of the kubeadm HA etcd guide.
@@ -72,27 +82,55 @@ internal static class MemberSteps
     }
 
     /// <summary>
-    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to the member's host. The certificates and keys get the
+    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to the member's host. New certificates and keys get the
     /// owner and file modes that kubeadm would give them.
     /// </summary>
-    public static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<StagedFile> pki, string kubeadmConfig)
-        => MemberFiles(topology, [.. pki.Select(f => new PlannedFile(f.RelativePath, f.Content))], kubeadmConfig);
+    public static IReadOnlyList<HostStep> MemberFiles(
+        EtcdTopology topology, EtcdMember member, IReadOnlyList<PlannedFile> pki, string kubeadmConfig, AccessPolicy access) =>
+    [
+        .. KubeadmConfig(topology, InitialClusterState.For(topology, kubeadmConfig)),
+        .. CertificateDirectories(topology, member, pki.Select(f => f.RelativePath), access),
+        .. Certificates(topology, member, pki, access),
+    ];
 
-    internal static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<PlannedFile> pki, string kubeadmConfig)
+    /// <summary>Returns the steps that create the directories for a member's certificates and keys.</summary>
+    public static IEnumerable<DirectoryStep> CertificateDirectories(
+        EtcdTopology topology, EtcdMember member, IEnumerable<string> files, AccessPolicy access)
     {
         string root = topology.CertificatesDirectory;
-        return
-        [
-            KubeadmConfig(InitialClusterState.For(topology, kubeadmConfig)),
-            new DirectoryStep(UnixPath.Parent(root), DirectoryMode, Enforce: false),
-            new DirectoryStep(root, DirectoryMode, Enforce: true),
-            new DirectoryStep(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true),
-            .. pki.Select(f => File(UnixPath.Join(root, f.RelativePath), f.Content, HostStep.RootOwner, ModeOf(f.RelativePath), root) with
-            {
-                Effect = f.RelativePath == KubeadmCertificates.CaCertificateFile ? StepEffect.ReplacesCa : StepEffect.None,
-            }),
-        ];
+        return !member.HasDefaultPaths(topology)
+            ? files.Select(file => UnixPath.Parent(member.PathOf(topology, file))).Distinct().Order(StringComparer.Ordinal)
+                .Select(path => new DirectoryStep(path, DirectoryMode, Enforce: false))
+            :
+            [
+                new(UnixPath.Parent(root), DirectoryMode, Enforce: false),
+                new(root, DirectoryMode, Enforce: true) { Access = access },
+                new(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true) { Access = access with { Needs = Enter } },
+            ];
     }
+
+    /// <summary>Returns the steps that write certificates and keys into existing directories on a member's host.</summary>
+    public static IEnumerable<HostStep> Certificates(
+        EtcdTopology topology, EtcdMember member, IEnumerable<PlannedFile> files, AccessPolicy access)
+        => files.Where(file => !member.SharesFileWithKey(topology, file.RelativePath))
+            .Select(file => Certificate(topology, member, file, access)).DistinctBy(step => step.Target);
+
+    /// <summary>Returns the step that writes one certificate or key on a member's host.</summary>
+    public static HostStep Certificate(EtcdTopology topology, EtcdMember member, PlannedFile file, AccessPolicy access)
+    {
+        string path = member.PathOf(topology, file.RelativePath);
+        int mode = topology.CisHardening ? PrivateFileMode : ModeOf(file.RelativePath);
+        string stageIn = member.HasDefaultPaths(topology) ? topology.CertificatesDirectory : UnixPath.Parent(path);
+        return File(path, file.Content, HostStep.RootOwner, mode, stageIn) with
+        {
+            Access = access with { Needs = CertificatePaths.Flags.ContainsKey(file.RelativePath) ? Read : 0 },
+            Effect = file.RelativePath == KubeadmCertificates.CaCertificateFile ? StepEffect.ReplacesCa : StepEffect.None,
+        };
+    }
+
+    /// <summary>Returns the step that writes kubeadmcfg.yaml, unless the topology leaves that file unmanaged.</summary>
+    internal static FileStep[] KubeadmConfig(EtcdTopology topology, string text)
+        => topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? [] : [KubeadmConfig(text)];
 
     /// <summary>Returns the <see cref="FileStep"/> that writes kubeadmcfg.yaml.</summary>
     internal static FileStep KubeadmConfig(string text)
@@ -105,8 +143,13 @@ internal static class MemberSteps
     /// Returns the steps that write root-owned files into an existing directory on a host. Private key files get mode 0600, and all other
     /// files get mode 0644.
     /// </summary>
-    internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files) => files.Select(file => new FileStep(
-        UnixPath.Join(root, file.RelativePath), file.Content, HostStep.RootOwner, ModeOf(file.RelativePath), root));
+    /// <param name="keepsAccess">Whether existing files keep any owner and mode.</param>
+    internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files, bool keepsAccess = false)
+        => files.Select(file => new FileStep(
+            UnixPath.Join(root, file.RelativePath), file.Content, HostStep.RootOwner, ModeOf(file.RelativePath), root)
+        {
+            Access = new(default, keepsAccess),
+        });
 
     private static int ModeOf(string path) => StagedFile.IsKeyPath(path) ? PrivateFileMode : FileMode;
 
@@ -114,15 +157,21 @@ internal static class MemberSteps
     /// Returns the steps that create a member's data directory and static pod manifest, as <c>kubeadm init phase etcd local</c> does.
     /// </summary>
     /// <param name="manifest">The manifest's text.</param>
-    public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest)
-        => [.. DataAndManifestDirectories(topology, member), Manifest(manifest)];
-
-    private static HostStep[] DataAndManifestDirectories(EtcdTopology topology, EtcdMember member) =>
+    public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest, AccessPolicy access) =>
     [
         new MoveAsideStep(topology.DataDirectory, WalDirectory(topology, member)),
-        new DirectoryStep(topology.DataDirectory, PrivateDirectoryMode, Enforce: true),
+        new DirectoryStep(topology.DataDirectory, PrivateDirectoryMode, Enforce: true)
+        {
+            Owner = topology.CisHardening ? "etcd:etcd" : HostStep.RootOwner,
+            Access = access with { Needs = Write },
+        },
+        .. new[] { WalVolume.Of(topology, member) }.OfType<string>()
+            .Select(path => new DirectoryStep(path, PrivateDirectoryMode, Enforce: false) { Access = access with { Needs = Write } }),
         new DirectoryStep(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), DirectoryMode, Enforce: false),
         new DirectoryStep(EtcdTopology.DefaultManifestDirectory, PrivateDirectoryMode, Enforce: false),
+
+        // kubeadm's manifest has no secrets, so a manifest that someone wrote with the usual umask is acceptable.
+        Manifest(manifest) with { Access = access with { Tolerates = topology.CisHardening ? 0 : FileMode } },
     ];
 
     /// <summary>Returns a member's write-ahead log directory. It is inside the data directory unless the wal-dir argument is set.</summary>

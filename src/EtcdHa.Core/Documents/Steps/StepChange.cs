@@ -45,13 +45,7 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
     internal bool ChangesContent => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
 
     /// <summary>The desired file mode in octal, or null for a systemd unit.</summary>
-    internal string? Mode => Step switch
-    {
-        FileStep file => Octal(file.Mode),
-        PendingFileStep file => Octal(file.Mode),
-        DirectoryStep directory => Octal(directory.Mode),
-        _ => null,
-    };
+    public string? Mode { get; init; }
 
     /// <summary>Formats permission bits in octal, such as <c>0644</c>.</summary>
     internal static string Octal(int mode) => Convert.ToString(mode, 8).PadLeft(4, '0');

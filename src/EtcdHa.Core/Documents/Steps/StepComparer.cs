@@ -31,6 +31,14 @@ internal static class StepComparer
         return changes;
     }
 
+    /// <summary>Returns the owner and the mode that the path of a step should have on a host.</summary>
+    public static (string Owner, int Mode) AccessOf(HostStep step, string defaultOwner, int defaultMode, HostState state)
+    {
+        PathState found = state.Paths[step.Target];
+        (string owner, int mode) = step.Access?.For(found, defaultOwner, defaultMode) ?? (state.ResolveOwner(defaultOwner), defaultMode);
+        return (owner == found.Ids?.ToString() ? found.Owner : owner, mode);
+    }
+
     private static StepChange Compare(DirectoryStep step, HostState state)
     {
         PathState found = state.Paths[step.Path];
@@ -39,19 +47,21 @@ internal static class StepComparer
             throw Blocked(state, step.Path, "directory");
         }
 
+        (string owner, int mode) = AccessOf(step, step.Owner, step.Mode, state);
         StepDifference difference = found.Kind == PathKind.Absent ? StepDifference.Absent
-            : step.Enforce ? Differences(found, HostStep.RootOwner, step.Mode, null)
+            : step.Enforce ? Differences(found, owner, mode, null)
             : StepDifference.None;
-        return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
+        return Change(step, step.Path, owner, mode, found, difference);
     }
 
     // Compares the desired state of a file or directory with its actual state on the host. A null sha256 means that the file's desired
     // content has not been generated yet; the file on the host then always counts as different.
-    private static StepChange Compare(HostStep step, string desiredPath, string desiredOwner, int mode, HostState state, string? sha256)
+    private static StepChange Compare(
+        HostStep step, string desiredPath, string desiredOwner, int defaultMode, HostState state, string? sha256)
     {
         PathState found = state.Paths[desiredPath];
         string path = state.Resolve(desiredPath);
-        string owner = state.ResolveOwner(desiredOwner);
+        (string owner, int mode) = AccessOf(step, desiredOwner, defaultMode, state);
         StepDifference difference = found.Kind switch
         {
             PathKind.Directory => throw Blocked(state, path, "file"),
@@ -71,7 +81,7 @@ internal static class StepComparer
             state.Paths.TryGetValue(path, out PathState? file) && file.ModifiedAt > found.StartedAt);
         string reason = fileChanged ? "configuration changed"
             : !found.IsRunning ? $"unit is {found.ActiveState} ({found.SubState})"
-            : !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
+            : step.Argument.Length > 0 && !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
             : configuredAfterStart ? "the unit's configuration changed after the unit was started"
             : found.UnitFileState == "disabled" ? "unit is disabled"
             : "";
@@ -100,7 +110,7 @@ internal static class StepComparer
             _ => EtcdChange.Updated,
         };
         string reason = string.Join("; ", reasons.Where(r => difference.HasFlag(r.Item1)).Select(r => r.Item2));
-        return new StepChange(step, path, owner, change, reason) { Difference = difference };
+        return new StepChange(step, path, owner, change, reason) { Difference = difference, Mode = StepChange.Octal(mode) };
     }
 
     private static EtcdHostException Blocked(HostState state, string path, string expected)

@@ -9,6 +9,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -326,7 +327,6 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     // warning, so that the backup is still taken.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
         RunEvents warningEvents = context.Events with
         {
@@ -334,6 +334,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         };
         await context.With(warningEvents).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
+            string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
             HostSession session = await context.Hosts.OpenAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
             HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);

@@ -62,7 +62,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
             .. names.Select(name => new StagedFile(name, folder.Files.Read(folder.CaPath(name, ""))))
                 .Where(file => file.Content.Length > 0),
         ];
-        FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files)];
+        FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files, keepsAccess: true)];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
         IEnumerable<FileStep> desired = steps.Where(s => !StagedFile.IsKeyPath(s.Path)
             || (topology.CaKeyHost is null ? state.Paths[s.Path].Kind == PathKind.File : topology.HoldsCaKey(member)));

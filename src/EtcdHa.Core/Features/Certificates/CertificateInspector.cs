@@ -1,6 +1,7 @@
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -33,6 +34,7 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
             ResolvedSshTarget target = host();
             await using HostSession session = await HostSession.OpenAsync(connector, target, null, limit, log);
             files = await Files(place, target, EtcdCertificateSource.Host).OfMemberAsync(session, limit);
+            files = files with { Rows = [.. files.Rows.Where(IsExpected)] };
         }
         finally
         {
@@ -54,6 +56,11 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
             found(row);
         }
     }
+
+    // Only kubeadm's layout has the client certificates on the members' hosts. etcd does not need them.
+    private static bool IsExpected(EtcdCertificateStatus row)
+        => row.State != EtcdCertificateState.Missing || CertificatePaths.Flags.ContainsKey(row.Name + ".crt")
+            || (row.Member!.HasDefaultPaths(row.Topology) && row.Topology.ManagedBy == EtcdManager.EtcdHa);
 
     private HostCertificates Files(EtcdCertificateStatus place, ResolvedSshTarget target, EtcdCertificateSource source)
         => new(review, place with { Source = source, HostName = target.ToString() });

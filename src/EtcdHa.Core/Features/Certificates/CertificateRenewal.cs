@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -28,6 +29,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     // The timeout for one network request during a certificate renewal. It includes the time for an SSH login.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly string[] Serving = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
 
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
@@ -146,7 +149,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         context.Log.Verbose($"{member}: copying the new certificates");
         await PlaceAsync(session, renewal, cancellationToken);
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
-        if (renewal.IsEtcdRunning)
+        if (renewal.AnswersOnlyPeers && !before.Any(row => row.HasQuorum == true))
+        {
+            context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd has had no quorum since it "
+                + "started. It accepts clients as soon as a majority of the members has valid certificates.");
+        }
+        else if (renewal.IsEtcdRunning)
         {
             shown = await VerifyAsync(member, made, access, before, cancellationToken);
             context.Log.Verbose($"{member}: etcd serves the new certificates");
@@ -202,7 +210,15 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
                 .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.CaName),
         ];
         string[] desired =
-            [.. KubeadmCertificates.LeafNames.Where(name => names.Contains(name) && (within is null || NeedsRenewal(files, name)))];
+        [
+            .. KubeadmCertificates.LeafNames.Except(_folder.UnusedCertificates(member))
+                .Where(name => names.Contains(name) && (within is null || NeedsRenewal(files, name))),
+        ];
+        if (member.HasOneCertificate(context.Topology) && desired.Intersect(Serving).Any())
+        {
+            desired = [.. Serving.Union(desired)];
+        }
+
         RenewalSource source = !_folder.HasExternalCa(member) ? RenewalSource.Ca
             : IsImported(member, files) ? RenewalSource.Imported
             : RenewalSource.Requests;
@@ -217,7 +233,14 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
 
         WarnAboutDroppedSans(member, files, desired);
-        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning) { Source = source };
+        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning)
+        {
+            Source = source,
+
+            // A certificate of another CA, or of another member, is not a model for the new one.
+            Current = files.Where(f => f.CaSha256 is not null && IsOfMember(member, f))
+                .ToDictionary(f => f.Name, f => CertificateDocument.TryRead(seen.Pems[f.Path], out _)!),
+        };
     }
 
     private async Task IssueAsync(MemberRenewal renewal, CancellationToken cancellationToken)
@@ -225,8 +248,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         StageTopology(renewal.Member);
         if (renewal.Source == RenewalSource.Ca)
         {
-            await _folder.Certificates(context.Topology, renewal.Member, context.Clock.GetUtcNow()).RenewAsync(
-                renewal.Names, cancellationToken);
+            await new StagedCertificates(_folder, context.Topology, renewal.Member, context.Clock.GetUtcNow()) { Renewed = renewal.Current }
+                .RenewAsync(renewal.Names, cancellationToken);
         }
     }
 
@@ -238,6 +261,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(context.Topology, member));
         }
     }
+
+    private bool IsOfMember(EtcdMember member, EtcdCertificateStatus file) => !Serving.Contains(file.Name)
+        || file.SubjectAlternativeName.Intersect([member.Address, member.DnsName, member.ClientHost(context.Topology)]).Any();
 
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
@@ -259,12 +285,15 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
     }
 
-    // Throws if etcd reads its certificates from outside the topology's certificates directory. A renewal writes only to that directory, so
-    // it would have no effect.
+    // Throws if etcd reads its certificates from other paths than the topology says. A renewal would then have no effect.
     private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
-            [.. seen.Rows.Where(r => r.Path != UnixPath.Join(context.Topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
+        [
+            .. seen.Files.Where(f => f.KeyPath is not null)
+                .SelectMany(f => new[] { (File: f.Name + ".crt", f.Path), (File: f.Name + ".key", Path: f.KeyPath!) })
+                .Where(f => f.Path != member.PathOf(context.Topology, f.File)).Select(f => f.Path),
+        ];
         if (others.Length > 0)
         {
             throw new EtcdHostException(
@@ -347,7 +376,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     private void WarnAboutDroppedSans(EtcdMember member, EtcdCertificateStatus[] files, string[] names)
     {
-        string lost = string.Join(", ", files.Where(f => names.Contains(f.Name)).SelectMany(f => f.SubjectAlternativeName.Except(
+        IEnumerable<EtcdCertificateStatus> serving = files.Where(f => names.Intersect(Serving).Contains(f.Name));
+        string lost = string.Join(", ", serving.SelectMany(f => f.SubjectAlternativeName.Except(
             KubeadmCertificates.LeafOf(context.Topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
         if (lost.Length > 0)
         {
@@ -381,14 +411,25 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         IReadOnlyList<StagedFile> files =
             StagedMember.ReadFiles(_folder, member, renewal.Names.SelectMany(name => new[] { name + ".key", name + ".crt" }));
         string? config = IsTopologyNew ? _folder.ReadKubeadmConfig(member) : null;
-        HostStep[] steps =
-        [
-            .. config is null ? [] : new HostStep[] { MemberSteps.KubeadmConfig(config) },
-            .. MemberSteps.RootFiles(context.Topology.CertificatesDirectory, files),
-        ];
+        HostStep[] steps = StepsFor(EtcdManifest.UserOf(context.Topology, member));
         HostState state = await session.ObserveAsync(steps, cancellationToken);
+
+        // The new key is not readable by everyone. If the old key was, etcd may depend on that, as a user that only its image names.
+        if (renewal.Names.Any(name => AccessPolicy.IsPublic(state.Paths[member.PathOf(context.Topology, name + ".key")]))
+            && (await session.QueryAsync(HostEtcd.Query(context.Topology, member), cancellationToken)).Own is [{ } etcd, ..]
+            && await session.QueryAsync(etcd.UserQuery, cancellationToken) is { } user)
+        {
+            steps = StepsFor(user);
+        }
+
         await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(context.Log), cancellationToken);
         _placed.Add(member);
+
+        HostStep[] StepsFor(UnixUser etcdUser) =>
+        [
+            .. config is null ? [] : MemberSteps.KubeadmConfig(context.Topology, config),
+            .. MemberSteps.Certificates(context.Topology, member, PlannedFile.Of(files), new(etcdUser, KeepsExisting: true)),
+        ];
     }
 
     private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
@@ -456,7 +497,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             StagingPath = context.StagingPath,
             HostName = session.HostName,
             Name = name,
-            Path = UnixPath.Join(context.Topology.CertificatesDirectory, name + ".crt"),
+            Path = renewal.Member.PathOf(context.Topology, name + ".crt"),
             SerialNumber = certificate.SerialNumber,
             NotAfter = certificate.NotAfter,
             OldSerialNumber = old.SerialNumber,

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Documents.Pki;
+
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>The observed state of a member whose certificates are to be renewed.</summary>
@@ -13,6 +15,13 @@ internal sealed record MemberRenewal(
     /// be requested from an external CA.
     /// </summary>
     public RenewalSource Source { get; init; }
+
+    /// <summary>Whether only the peer port is open. etcd opens the client port after it has joined a quorum for the first time.</summary>
+    public bool AnswersOnlyPeers
+        => Files.Where(file => file.ServedSerialNumber is not null).Select(file => file.Name).SequenceEqual([KubeadmCertificates.PeerName]);
+
+    /// <summary>The readable certificates on the host, by name. Their replacements keep their subjects and SANs.</summary>
+    public IReadOnlyDictionary<string, CertificateDocument> Current { get; init; } = new Dictionary<string, CertificateDocument>();
 }
 
 /// <summary>The source of a member's new certificates.</summary>

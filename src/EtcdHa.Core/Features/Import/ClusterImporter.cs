@@ -3,15 +3,20 @@ using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Import;
@@ -25,8 +30,8 @@ internal sealed record ImportedCluster(
     IReadOnlyList<(EtcdMember Host, string Path)> CaKeys);
 
 /// <summary>
-/// Builds a topology from a running cluster. The importer reads etcd's member list on one host, and then inspects the host of each member.
-/// It changes nothing on the hosts.
+/// Builds a topology from an existing cluster. The importer reads etcd's member list on one host, and then inspects the host of each
+/// member. If etcd does not answer, the list is read from that host's files. The importer changes nothing on the hosts.
 /// </summary>
 /// <param name="known">The input topology, with the hosts and SSH settings that the user supplied. The member list is read on the host of
 /// this topology's first member.</param>
@@ -35,13 +40,16 @@ internal sealed partial class ClusterImporter(
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
+    private static readonly EtcdError[] HostIsDown =
+        [EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.EtcdNotRunning];
+
     /// <summary>Inspects the hosts of a running cluster, and builds a topology that describes the cluster.</summary>
     /// <param name="kubernetesVersion">The Kubernetes version to put in the topology, or null to derive the version from the etcd
     /// manifests.</param>
     /// <param name="events">Receives progress messages, and the error of each host that fails.</param>
-    /// <returns>The imported cluster, or null if a host could not be inspected.</returns>
+    /// <returns>The imported cluster, or null if a host that is up could not be inspected.</returns>
     /// <exception cref="EtcdHostException">The host at which the import starts has no etcd that can be imported.</exception>
-    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>MemberJoinIncomplete</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
     /// <exception cref="EtcdCertificateException"><c>HostClientCertificateNotFound</c>.</exception>
     /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
     public async Task<ImportedCluster?> ObserveAsync(
@@ -50,79 +58,60 @@ internal sealed partial class ClusterImporter(
         EtcdMember seed = WithSshTarget(known.Members[0]);
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
         events.Progress(null, $"Reading the member list from {hosts.NameOf(seed)}");
-        ObservedHost first = await ObservedHost.InspectAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
-        IReadOnlyList<EtcdClusterMember> entries = await ListAsync(hosts, seed, first, cancellationToken);
-        if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
-        {
-            throw new EtcdClusterException(
-                EtcdError.MemberJoinIncomplete,
-                unfinished.Name is { Length: > 0 } name ? name : unfinished.Id,
-                string.Join(", ", unfinished.PeerUrls));
-        }
-
-        EtcdMember[] members =
-            [.. entries.Select(entry => entry.Name == first.Settings["name"] ? seed with { Name = entry.Name } : HostOf(entry))];
-        var found = new ConcurrentDictionary<string, (ObservedHost Host, IReadOnlyDictionary<string, string> Certificates)>();
-        await ParallelHosts.ForEachHostAsync(members, throttleLimit, events, async (member, token) =>
-        {
-            events.Progress(member, "Inspecting");
-            HostSession session = await hosts.OpenAsync(member, token);
-            ObservedHost host = await ObservedHost.InspectAsync(session, token);
-            found[member.Name] = host.Settings["name"] == member.Name
-                ? (host, await host.CertificatesAsync(session, token))
-                : throw new EtcdHostException(
-                    EtcdError.MemberNameMismatch, host.HostName, member.Name, host.Settings["name"])
-                { Subject = member };
-        }, cancellationToken);
-        if (found.Count < members.Length)
+        FoundHost first = await InspectAsync(hosts, seed, cancellationToken);
+        List<string> warnings = [];
+        (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = await MembersAsync(hosts, first, warnings, cancellationToken);
+        if (await InspectAllAsync(hosts, first, entries, warnings, events, cancellationToken) is not { } found)
         {
             return null;
         }
 
-        IReadOnlyDictionary<string, string> certificates = found[first.Settings["name"]!].Certificates;
+        string ca = first.Certificates.GetValueOrDefault(KubeadmCertificates.CaName) ?? throw new EtcdCertificateException(
+            EtcdError.HostClientCertificateNotFound, first.Files.HostName, first.Files.CertificateFiles[0].Path);
+        FoundHost? other = found.FirstOrDefault(host => host.Files.ManagedBy != EtcdManager.EtcdHa);
+
+        // The data directory has the cluster ID even without a quorum, so etcd is queried only for what the files do not show.
+        bool hasOwnData = first.DataIds is { } ids
+            && entries.Any(e => e.Name == first.Name && (e.Id.Length == 0 || e.Id == EtcdIds.Hex(ids.MemberId)));
+        bool hasVersion = ManifestDifference.ImageOf(first.Files.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
+        EtcdEndpointHealth? health =
+            isAnswering && !(hasOwnData && hasVersion) ? await CheckAsync(hosts, seed, first.Files, cancellationToken) : null;
         ValidatedTopology read = ManifestImport.Read(
-            [.. entries.Select(entry => Member(entry, found[entry.Name].Host, found[entry.Name].Certificates))],
-            Settings(kubernetesVersion, [.. members.Select(m => found[m.Name].Host)], certificates));
-        EtcdTopology topology = read.Topology with
+            [.. found.Select(host => Member(entries.First(e => e.Name == host.Name), host, health?.Version))],
+            Settings(kubernetesVersion, [.. found.Select(host => host.Files)], first.Certificates) with
+            {
+                EtcdVersion = health?.Version,
+                ManagedBy = other?.Files.ManagedBy ?? EtcdManager.EtcdHa,
+                AbsentMembers = [.. entries.ExceptBy(found.Select(host => host.Name), e => e.Name).Select(e => (e.Name, e.PeerUrls[0]))],
+            });
+        string config = first.Files.KubeadmConfig ?? "";
+        (EtcdMember, string)[] caKeys = [.. found.Select(host => (host.Via, KeyPathOf(host.Files)))];
+        EtcdTopology topology = WithKubelet(read.Topology, found) with
         {
             Name = known.Name,
-            ClusterId = await ClusterIdAsync(
-                hosts, seed, first, read.Topology, entries.First(e => e.Name == first.Settings["name"]), cancellationToken),
+            ClusterId = hasOwnData ? EtcdIds.Hex(first.DataIds!.Value.ClusterId) : health?.ClusterId ?? known.ClusterId,
             Ssh = known.Ssh,
-            ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, first.KubeadmConfig ?? ""),
+            ThroughSsh = known.ThroughSsh,
+            CisHardening = known.CisHardening,
+            CaKeyHost = await FindCaKeyHostAsync(hosts, caKeys, cancellationToken),
+            ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, config),
             Members =
             [
-                .. InConfiguredOrder(read.Topology, first.KubeadmConfig ?? "").Select(m => m with
+                .. InConfiguredOrder(read.Topology, config).Select(m => m with
                 {
-                    SshTarget = TargetOf(m, members.First(h => h.Name == m.Name)),
-                    ExtraArgs = InConfiguredOrder(m.ExtraArgs, found[m.Name].Host.KubeadmConfig ?? ""),
+                    SshTarget = TargetOf(
+                        m, Array.Find(found, host => host.Name == m.Name)?.Via ?? HostOf(entries.First(e => e.Name == m.Name))),
+                    ExtraArgs = InConfiguredOrder(m.ExtraArgs, Array.Find(found, host => host.Name == m.Name)?.Files.KubeadmConfig ?? ""),
+                    Kubelet = known.Members.FirstOrDefault(k => k.Name == m.Name)?.Kubelet ?? new(),
                 }),
             ],
         };
-
-        topology = WithKubelet(topology, name => found[name].Host.KubeletSetting) with
-        {
-            ThroughSsh = known.ThroughSsh,
-            CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
-        };
-
-        // This lookup cannot fail. The CA certificate is always in the dictionary, because the code above already used that certificate to
-        // query etcd.
-        string ca = certificates[KubeadmCertificates.CaName];
+        topology = TopologyRules.Validate(topology).Topology;
+        topology = other is not null ? topology
+            : topology with { Unmanaged = await UnmanagedAsync(hosts, topology, found, cancellationToken) };
         return new(
-            TopologyRules.Validate(topology).Topology,
-            new(ca, found.ToDictionary(f => f.Key, f => f.Value.Certificates)),
-            [
-                .. members.Where(m => found[m.Name].Host.ForcesNewCluster).Select(m =>
-                    $"DANGER: the manifest of {m.Name} has --force-new-cluster, so this member will remove all other members at its next "
-                            + $"start. Do not restart its host. To remove the flag, run Install-EtcdCluster -Member {m.Name}."),
-                .. read.Warnings,
-                .. found.Values.Any(f => TrustsSeveral(f.Certificates))
-                    ? ["The members trust more than one CA, as they do during a CA rotation. If Update-EtcdCertificateAuthority was "
-                        + "interrupted, resume it with the staging folder that it was started with, not with the imported staging folder."]
-                    : Array.Empty<string>(),
-            ],
-            [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))]);
+            topology, new(ca, found.ToDictionary(host => host.Name, host => host.Certificates)),
+            [.. WarningsAbout(topology, found, other), .. warnings, .. read.Warnings], caKeys);
     }
 
     /// <summary>Reads the CA key from the first host that has it. The caller must zero the returned bytes.</summary>
@@ -188,22 +177,150 @@ internal sealed partial class ClusterImporter(
     // Sets the kubelet options in a topology that is being imported from a running cluster. Custom KubeletConfiguration fields are taken
     // from the hosts, but only if they are the same on all hosts. The remaining kubelet options are copied from the topology that the user
     // passed to the import cmdlet.
-    private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
+    private EtcdTopology WithKubelet(EtcdTopology topology, FoundHost[] found) => topology with
     {
-        Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
+        Kubelet = known.Kubelet.ConfigPath is null && found.Select(host => host.Files.KubeletSetting).Distinct().ToArray() is [{ } shared]
             ? known.Kubelet with { Settings = shared }
             : known.Kubelet,
-        Members =
-        [
-            .. topology.Members.Select(m => m with { Kubelet = known.Members.FirstOrDefault(k => k.Name == m.Name)?.Kubelet ?? new() }),
-        ],
     };
+
+    private static async Task<FoundHost> InspectAsync(ClusterHosts hosts, EtcdMember via, CancellationToken cancellationToken)
+    {
+        HostSession session = await hosts.OpenAsync(via, cancellationToken);
+        ObservedHost files = await ObservedHost.InspectAsync(session, cancellationToken);
+        return new(
+            via, files, await files.CertificatesAsync(session, cancellationToken), await files.DataIdsAsync(session, cancellationToken));
+    }
+
+    // Returns the hosts that run a member, in the order of the member list. Returns null if a host failed for a reason that the operator
+    // can fix, such as an unknown host key. A host that is down, wiped or reused causes only a warning.
+    private async Task<FoundHost[]?> InspectAllAsync(
+        ClusterHosts hosts, FoundHost first, IReadOnlyList<EtcdClusterMember> entries, List<string> warnings, RunEvents events,
+        CancellationToken cancellationToken)
+    {
+        var found = new ConcurrentDictionary<string, FoundHost>
+            { [first.Name] = first with { Via = first.Via with { Name = first.Name } } };
+        var absent = new ConcurrentDictionary<string, string>();
+        IEnumerable<EtcdMember> others = entries.Where(e => e.Name != first.Name).Select(HostOf);
+        await ParallelHosts.ForEachHostAsync(others, throttleLimit, events, async (member, token) =>
+        {
+            events.Progress(member, "Inspecting");
+            try
+            {
+                FoundHost host = await InspectAsync(hosts, member, token);
+                if (host.DataIds?.ClusterId is { } id && id != (first.DataIds?.ClusterId ?? id))
+                {
+                    absent[member.Name] = $"{host.Files.HostName} has the data of another cluster.";
+                    return;
+                }
+
+                found[member.Name] = host.Name == member.Name ? host
+                    : throw new EtcdHostException(EtcdError.MemberNameMismatch, host.Files.HostName, member.Name, host.Name)
+                        { Subject = member };
+            }
+            catch (EtcdHaException e) when (HostIsDown.Contains(e.Id))
+            {
+                absent[member.Name] = e.Message;
+            }
+        }, cancellationToken);
+        warnings.AddRange(absent.OrderBy(a => a.Key, StringComparer.Ordinal).Select(a =>
+            $"{a.Value} The topology assumes that {a.Key} is configured like the other members. "
+            + "If its host returns, run Import-EtcdCluster -Refresh. Otherwise, run Repair-EtcdMember."));
+        return entries.Any(e => !found.ContainsKey(e.Name) && !absent.ContainsKey(e.Name)) ? null
+            : [.. entries.Select(e => found.GetValueOrDefault(e.Name)).OfType<FoundHost>()];
+    }
+
+    private async Task<(IReadOnlyList<EtcdClusterMember> Entries, bool IsAnswering)> MembersAsync(
+        ClusterHosts hosts, FoundHost first, List<string> warnings, CancellationToken cancellationToken)
+    {
+        (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = ([], true);
+        try
+        {
+            entries = await ListAsync(hosts, first.Via, first.Files, cancellationToken);
+        }
+        catch (EtcdHaException e) when (e.Id is EtcdError.EtcdMemberListFailed or EtcdError.HostClientCertificateNotFound)
+        {
+            IReadOnlyList<EtcdSnapshotMember>? stored =
+                await HostDatabase.MembersAsync(hosts, first.Via, first.Files.DatabasePath, cancellationToken);
+            (entries, isAnswering) = (stored is [_, ..]
+                ? [.. stored.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))]
+                : ClusterRefresher.EntriesOf(first.Files.Settings["initial-cluster"] ?? ""), false);
+            if (entries.All(entry => entry.Name != first.Name))
+            {
+                throw;
+            }
+
+            warnings.Add($"{e.Message} The member list was read from the {(stored is [_, ..] ? "database" : "initial-cluster flag")} on "
+                + $"{first.Files.HostName} instead. Check the list, and then run Get-EtcdCluster for the next steps.");
+        }
+
+        warnings.AddRange(entries.Where(e => e.Name.Length == 0)
+            .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it."));
+        return ([.. entries.Where(e => e.Name.Length > 0)], isAnswering);
+    }
+
+    // Returns the kinds of files that someone else has written. They work as they are, so an installation has no reason to replace them.
+    private static async Task<EtcdUnmanagedFiles> UnmanagedAsync(
+        ClusterHosts hosts, EtcdTopology topology, FoundHost[] found, CancellationToken cancellationToken)
+    {
+        EtcdUnmanagedFiles[] all = await Task.WhenAll(found.Select(async host =>
+        {
+            EtcdMember member = topology.Members.First(m => m.Name == host.Name);
+            HostSession session = await hosts.OpenAsync(host.Via, cancellationToken);
+            bool hasOwnConfig = InitialClusterState.AreEquivalent(KubeadmConfigWriter.Write(topology, member), host.Files.KubeadmConfig);
+            return (hasOwnConfig ? default : EtcdUnmanagedFiles.KubeadmConfig)
+                | (await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken)
+                    ? default : EtcdUnmanagedFiles.Kubelet);
+        }));
+        return all.Aggregate((some, more) => some | more);
+    }
+
+    private static async Task<bool> HasOwnKubeletFilesAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            KubeletDecision kubelet = await session.QueryAsync(KubeletInstaller.Query(target, target.Kubelet), cancellationToken);
+            return kubelet.Changes.All(change => change.Step is not FileStep || change.Change == EtcdChange.Unchanged);
+        }
+        catch (EtcdHostException)
+        {
+            return false;
+        }
+    }
+
+    private static IEnumerable<string> WarningsAbout(EtcdTopology topology, FoundHost[] found, FoundHost? managedByOther)
+    {
+        foreach (FoundHost host in found.Where(host => host.Files.ForcesNewCluster))
+        {
+            yield return $"DANGER: the manifest of {host.Name} has --force-new-cluster, so this member will remove all other members "
+                + $"at its next start. Do not restart its host. To remove the flag, run Install-EtcdCluster -Member {host.Name}.";
+        }
+
+        if (managedByOther is { Files: var files })
+        {
+            yield return $"The cluster is imported read-only, because {ReadOnlyRule.ManagerOf(topology)} manages etcd on {files.HostName} "
+                + $"({files.Evidence}). You can check the status and the certificates, take backups, compare the data "
+                + "and defragment online.";
+        }
+
+        if (topology.Unmanaged != EtcdUnmanagedFiles.None)
+        {
+            yield return $"The topology has 'unmanaged: [{topology.Unmanaged}]', because these files on the hosts differ from EtcdHa's. "
+                + "They are left as they are. To replace them, remove the field and run Install-EtcdCluster.";
+        }
+
+        if (found.Any(host => TrustsSeveral(host.Certificates)))
+        {
+            yield return "The members trust more than one CA, as they do during a CA rotation. If Update-EtcdCertificateAuthority was "
+                + "interrupted, resume it with the staging folder that it was started with, not with the imported staging folder.";
+        }
+    }
 
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
         => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.CaName, "")).Count > 1;
 
     internal static string KeyPathOf(ObservedHost host)
-        => Path.ChangeExtension(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.CaName).Path, ".key");
+        => CertificatePaths.KeyBeside(host.CertificateFiles.First(f => f.Name == KubeadmCertificates.CaName).Path);
 
     /// <summary>Reads the member list from the etcd on one host, with that host's client certificate.</summary>
     public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
@@ -215,38 +332,42 @@ internal sealed partial class ClusterImporter(
     /// <summary>Checks the health of the etcd on one host, with that host's client certificate.</summary>
     public Task<EtcdEndpointHealth> CheckAsync(ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
         => QueryAsync(
-            hosts, seed, first, (probe, endpoint, access) => probe.CheckAsync(known, endpoint, access, cancellationToken),
+            hosts, seed, first,
+            async (probe, endpoint, access) => await probe.CheckAsync(known, endpoint, access, cancellationToken) is var row
+                && row.ClusterId is null
+                ? throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, row.Endpoint, row.Error)
+                : row,
             cancellationToken);
 
-    // Returns the cluster ID. This method first tries to read the ID from a member's data directory, because that works even without a
-    // quorum. If the host has no data at etcd's --data-dir path, this method asks etcd for the ID instead. That can happen if a volume
-    // mount maps --data-dir to a different path on the host.
-    private async Task<string?> ClusterIdAsync(
-        ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
-        CancellationToken cancellationToken)
-    {
-        HostSession session = await hosts.OpenAsync(seed, cancellationToken);
-        DataDirectoryState data = await session.QueryAsync(
-            DataDirectoryState.Query(topology, topology.Members.First(m => m.Name == entry.Name)), cancellationToken);
-        return data.Metadata is { } ids && EtcdIds.Hex(ids.MemberId) == entry.Id ? EtcdIds.Hex(ids.ClusterId)
-            : (await CheckAsync(hosts, seed, first, cancellationToken)).ClusterId;
-    }
-
+    // Tries each of the member's URLs through SSH, and then directly, because sshd may forbid forwarding.
     private async Task<T> QueryAsync<T>(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query,
         CancellationToken cancellationToken)
     {
-        MemberUrl url = first.ClientUrl;
+        IReadOnlyList<MemberUrl> urls = first.ClientUrls;
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
         using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, first.CertificateFiles, cancellationToken)
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, first.HostName, first.CertificateFiles[^2].Path);
-        EtcdMember endpoint = WithSshTarget(seed) with
+        List<EtcdHaException> errors = [];
+        var attempts = urls.Select(url => (url, false)).Concat(urls.Where(url => !url.IsLocal).Select(url => (url, true)));
+        foreach ((MemberUrl url, bool isDirect) in attempts)
         {
-            Address = url.Host,
-            DnsName = null,
-            ClientPort = url.Port,
-        };
-        return await query(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
+            EtcdMember endpoint = new(seed.Name, url.Host) { SshTarget = WithSshTarget(seed).SshTarget, ClientPort = url.Port };
+            try
+            {
+                return await query(new HealthProbe(etcd, isDirect ? null : connector, targets), endpoint, new(credentials, AnswerTime));
+            }
+            catch (EtcdHaException e) when (e is EtcdClusterException or EtcdSshException)
+            {
+                errors.Add(e);
+            }
+        }
+
+        string hint = errors.Any(e => e.Id == EtcdError.SshJumpForwardingRefused || e.GetBaseException() is SshChannelRefusedException)
+            ? $". {HealthProbe.ForwardingHint}" : "";
+        throw new EtcdClusterException(
+            errors.FirstOrDefault(), EtcdError.EtcdMemberListFailed, first.HostName,
+            string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct()) + hint);
     }
 
     private static EtcdMember WithSshTarget(EtcdMember member)
@@ -269,13 +390,14 @@ internal sealed partial class ClusterImporter(
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
-    private static ObservedMember Member(EtcdClusterMember entry, ObservedHost host, IReadOnlyDictionary<string, string> certificates)
-        => new($"{host.HostName}:{MemberSteps.ManifestPath}", entry.Name, entry.PeerUrls, entry.ClientUrls, host.Manifest)
-        {
-            Settings = host.Settings,
-            ServerCertSans = NamesIn(certificates, KubeadmCertificates.ServerName),
-            PeerCertSans = NamesIn(certificates, KubeadmCertificates.PeerName),
-        };
+    private static ObservedMember Member(EtcdClusterMember entry, FoundHost host, string? etcdVersion) => new(
+        $"{host.Files.HostName}:{(host.Files.Manifest.Length > 0 ? MemberSteps.ManifestPath : "etcd")}", entry.Name, entry.PeerUrls,
+        entry.ClientUrls, host.Files.ManifestOrEquivalent(etcdVersion))
+    {
+        Settings = host.Files.Settings,
+        ServerCertSans = NamesIn(host.Certificates, KubeadmCertificates.ServerName),
+        PeerCertSans = NamesIn(host.Certificates, KubeadmCertificates.PeerName),
+    };
 
     internal static string[] NamesIn(IReadOnlyDictionary<string, string> certificates, string name)
         => [.. Certificate(certificates, name)?.Extensions.AlternativeNames
@@ -322,4 +444,11 @@ internal sealed partial class ClusterImporter(
 
     [GeneratedRegex(@"(?m)^apiVersion: *[""']?kubeadm\.k8s\.io/(v[0-9a-z]+)", RegexOptions.CultureInvariant)]
     private static partial Regex ApiVersion();
+
+    /// <param name="Via">The member whose SSH settings reach the host.</param>
+    private sealed record FoundHost(
+        EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates, WalMetadata? DataIds)
+    {
+        public string Name => Files.Settings["name"] ?? "default";
+    }
 }

@@ -221,8 +221,7 @@ internal sealed class ClusterRefresher(
         string stale = given.InitialCluster();
         string cluster = MostCommon(witnesses.Select(h => h.Config?.ExtraArgs.LastOrDefault(a => a.Name == "initial-cluster")?.Value)
             .OrderBy(text => text == stale)) ?? stale;
-        List<EtcdClusterMember> entries =
-            [.. cluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => Entry(e[0], e[1]))];
+        List<EtcdClusterMember> entries = [.. EntriesOf(cluster)];
         foreach (SurveyedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
         {
             int index = entries.FindIndex(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
@@ -231,9 +230,13 @@ internal sealed class ClusterRefresher(
         }
 
         return entries;
-
-        static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
+
+    /// <summary>Returns the members that a value of <c>--initial-cluster</c> lists. Their IDs are empty.</summary>
+    internal static IReadOnlyList<EtcdClusterMember> EntriesOf(string initialCluster)
+        => [.. initialCluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => Entry(e[0], e[1]))];
+
+    private static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
 
     // Converts an entry of etcd's member list to a member with guessed SSH settings. If the topology already has a member at the same
     // address, that member is returned. For a new address, the SSH settings are copied from the topology member with the same name. If the

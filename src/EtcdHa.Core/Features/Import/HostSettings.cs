@@ -82,6 +82,8 @@ internal static class HostSettings
         var hints = new ObservedSettings
         {
             ConfiguredVersion = topology.KubernetesVersion,
+            EtcdVersion = topology.ImageTag,
+            ManagedBy = topology.ManagedBy,
             KubeadmApiVersion = topology.KubeadmApiVersion,
             CertificateValidity = topology.CertificateValidity,
             CaCertificateValidity = topology.CaCertificateValidity,
@@ -115,13 +117,19 @@ internal static class HostSettings
     private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
     {
         var arguments = Split(topology, views, t => t.ExtraArgs, m => m.ExtraArgs, a => a.Name);
+        var patches = Split(topology, views, t => t.Patches, m => m.Patches, patch => patch.Content);
+        var omitted = Split(topology, views, t => t.OmittedArgs, m => m.OmittedArgs, flag => flag);
         var variables = Split(topology, views, t => t.ExtraEnvs, m => m.ExtraEnvs, e => e.Name);
         return topology with
         {
             KubernetesVersion = newest.KubernetesVersion,
             KubeadmApiVersion = newest.KubeadmApiVersion,
             ImageRepository = newest.ImageRepository,
+            ImageName = newest.ImageName,
             ImageTag = newest.ImageTag,
+            ImageDigest = newest.ImageDigest,
+            Patches = patches.Shared,
+            OmittedArgs = omitted.Shared,
             CertificateValidity = newest.CertificateValidity,
             CaCertificateValidity = newest.CaCertificateValidity,
             HealthCheckTimeout = newest.HealthCheckTimeout,
@@ -129,7 +137,13 @@ internal static class HostSettings
             ExtraEnvs = variables.Shared,
             Members =
             [
-                .. topology.Members.Select(m => WithPorts(m) with { ExtraArgs = arguments.Own[m.Name], ExtraEnvs = variables.Own[m.Name] }),
+                .. topology.Members.Select(m => WithPorts(m) with
+                {
+                    ExtraArgs = arguments.Own[m.Name],
+                    ExtraEnvs = variables.Own[m.Name],
+                    Patches = patches.Own[m.Name],
+                    OmittedArgs = omitted.Own[m.Name],
+                }),
             ],
         };
 

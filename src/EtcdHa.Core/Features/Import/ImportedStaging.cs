@@ -49,7 +49,7 @@ internal static class ImportedStaging
             folder.Files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), certificates.CaPem);
             foreach (string name in KubeadmCertificates.LeafNames)
             {
-                if (certificates.MemberCertificates[member.Name].TryGetValue(name, out string? pem))
+                if (certificates.MemberCertificates.GetValueOrDefault(member.Name)?.GetValueOrDefault(name) is { } pem)
                 {
                     folder.Files.WriteText(folder.CertificatePath(member, name), pem);
                 }

@@ -5,8 +5,11 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
@@ -22,9 +25,9 @@ internal sealed record ObservedHost(
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // The shell script that detects two kinds of etcd that cannot be imported. The first kind runs as its own systemd unit instead of as a
-    // static pod. The second kind is the stacked etcd of a control plane node. An etcd counts as stacked if the host's API server connects
-    // to it through a loopback address.
+    // The shell script that detects two kinds of etcd that are imported read-only. The first kind runs as its own systemd unit instead of
+    // as a static pod. The second kind is the stacked etcd of a control plane node. An etcd counts as stacked if the host's API server
+    // connects to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
@@ -64,60 +67,100 @@ internal sealed record ObservedHost(
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 
-    /// <summary>The URL at which a client that runs on the member's host can connect to the member.</summary>
+    public string DatabasePath => HostDatabase.PathOf(WithDataDirectory);
+
+    private EtcdTopology WithDataDirectory => Unknown with { DataDirectory = Settings["data-dir"] ?? Unknown.DataDirectory };
+
+    /// <summary>The tool that manages etcd on this host.</summary>
+    public EtcdManager ManagedBy { get; init; }
+
+    /// <summary>What shows that another tool manages etcd, such as the name of its systemd unit; null if none does.</summary>
+    public string? Evidence { get; init; }
+
+    /// <summary>The URLs at which the member may be reachable: those that it advertises, and then those that it listens on.</summary>
     /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>: etcd has no https client URL.</exception>
-    public MemberUrl ClientUrl
+    public IReadOnlyList<MemberUrl> ClientUrls
     {
         get
         {
-            string urls = Settings["listen-client-urls"] ?? "http://localhost:2379";
-            MemberUrl url = urls.Split(',').Select(u => MemberUrl.Parse(u.Trim())).FirstOrDefault(u => u?.Scheme == "https")
-                ?? throw new EtcdHostException(EtcdError.EtcdTlsDisabled, HostName, urls) { Subject = HostName };
-            return url with { Host = url.Host switch { "0.0.0.0" or "localhost" => "127.0.0.1", "::" => "::1", var host => host } };
+            string listened = Settings[EtcdUrls.ListenClientFlag] ?? "http://localhost:2379";
+            return !listened.Contains("https:", StringComparison.Ordinal)
+                ? throw new EtcdHostException(EtcdError.EtcdTlsDisabled, HostName, listened) { Subject = HostName }
+                :
+                [
+                    .. EtcdUrls.Parse($"{Settings[EtcdUrls.AdvertiseClientFlag]},{listened}").Where(url => url.Scheme == "https")
+                        .Select(url => url.Host is "0.0.0.0" or "localhost" ? url with { Host = "127.0.0.1" }
+                            : url.Host == "::" ? url with { Host = "::1" } : url)
+                        .Distinct(),
+                ];
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: the host has no etcd, or
-    /// another tool manages its etcd.</exception>
+    /// <summary>Inspects the etcd on a host, whether or not it is running.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>: the host has neither an etcd process nor a manifest.</exception>
     public static async Task<ObservedHost> InspectAsync(HostSession session, CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
         HostQuery<IReadOnlyDictionary<string, string>> texts =
-            MemberFacts.TextsOf([MemberSteps.ManifestPath, MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
-        HostAnswer answer = await session.QueryAsync([processes, texts, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
+            MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
+        HostAnswer answer = await session.QueryAsync(
+            [processes, texts, HostEtcd.ManifestQuery, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
         IReadOnlyList<EtcdProcess> running = answer.Of(processes);
-        if (!answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
+        if ((answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery)) is not { } manifest)
         {
-            throw running is [{ } other, ..]
-                ? Refused(EtcdError.EtcdNotStaticPod, other, UnitOf(other), MemberSteps.ManifestPath)
-                : Refused(EtcdError.EtcdNotRunning, MemberSteps.ManifestPath);
+            return await OfServiceAsync(session, running, [.. answer.Rows("unit", 2)], cancellationToken);
         }
 
         string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
             ? "--etcd-servers=" + servers
             : answer.Of(KubeletFacts.Query).Kubeconfig ?? answer.Value("control-plane");
-        if (evidence is not null)
-        {
-            throw Refused(EtcdError.EtcdStacked, evidence);
-        }
-
         ObservedPod? pod = ObservedPod.Read(manifest);
-        EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == pod?.Settings([])["name"])
-            ?? (running is [{ } any, ..] ? any : throw Refused(EtcdError.EtcdNotRunning, MemberSteps.ManifestPath));
+        EtcdProcess? own = running.OrderBy(p => p.Settings["name"] != pod?.Settings([])["name"]).FirstOrDefault();
+        EtcdCommandLine settings = (pod is null ? own?.Settings : own?.Settings.OnHost(pod.Volumes) ?? pod.Settings([]))
+            ?? throw NotRunning(session);
         return new(
-            session.HostName, manifest, pod is null ? own.Settings : own.Settings.OnHost(pod.Volumes),
+            session.HostName, manifest, settings,
             answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
         {
-            ForcesNewCluster = pod?.ForcesNewCluster == true || own.Settings.ForcesNewCluster,
+            ManagedBy = evidence is null ? EtcdManager.EtcdHa : EtcdManager.Kubeadm,
+            Evidence = evidence,
+            ForcesNewCluster = pod?.ForcesNewCluster == true || settings.ForcesNewCluster,
             KubeletSetting = answer.Of(texts).TryGetValue(KubeletOptions.DefaultConfigPath, out string? kubelet)
                 ? KubeletFields.SettingsIn(kubelet) : null,
         };
+    }
 
-        string UnitOf(EtcdProcess process)
-            => answer.Rows("unit", 2).FirstOrDefault(u => u[0] == $"{process.Id}") is [_, { Length: > 0 } unit] ? unit : "another program";
+    /// <summary>Returns the host's manifest. For a service, returns a manifest that would run etcd with the same settings.</summary>
+    /// <param name="etcdVersion">The version that etcd reports, or null if it does not answer.</param>
+    public string ManifestOrEquivalent(string? etcdVersion)
+    {
+        if (ManagedBy != EtcdManager.Systemd)
+        {
+            return Manifest;
+        }
 
-        EtcdHostException Refused(EtcdError id, params object[] what)
-            => new(id, [session.HostName, .. what]) { Subject = session.HostName };
+        string[] flags =
+        [
+            .. BootstrapFlags.Names, .. EtcdUrls.Flags, .. CertificatePaths.Flags.Values, "peer-trusted-ca-file", "name", "data-dir",
+            WalVolume.Flag, EtcdQuota.Flag,
+        ];
+        string image = EtcdImage.For(Unknown with { KubernetesVersion = KubernetesReleases.NewestVersion, ImageTag = etcdVersion });
+        string command = string.Join(
+            ", ", flags.Where(flag => Settings[flag] is not null).Select(flag => YamlText.Quoted($"--{flag}={Settings[flag]}")));
+        return $$"""
+            spec:
+              containers:
+              - { name: etcd, image: "{{image}}", command: [etcd, {{command}}], volumeMounts: [{ name: root, mountPath: / }] }
+              volumes:
+              - { name: root, hostPath: { path: / } }
+            """;
+    }
+
+    /// <summary>Reads the cluster ID and the member ID from the data on the host. Returns null if the host has no readable data.</summary>
+    public async Task<WalMetadata?> DataIdsAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        var member = new EtcdMember("", "") { ExtraArgs = Settings[WalVolume.Flag] is { } log ? [new(WalVolume.Flag, log)] : [] };
+        return (await session.QueryAsync(DataDirectoryState.Query(WithDataDirectory, member), cancellationToken)).Metadata;
     }
 
     /// <summary>
@@ -134,6 +177,29 @@ internal sealed record ObservedHost(
         return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
             .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
     }
+
+    // The process query ignores an etcd that runs neither as root nor as the owner of the given directory. A system service is trusted
+    // whatever its user, so it is queried again with its own /proc directory, which belongs to that user.
+    private static async Task<ObservedHost> OfServiceAsync(
+        HostSession session, IReadOnlyList<EtcdProcess> running, string[][] units, CancellationToken cancellationToken)
+    {
+        if (running.Count == 0
+            && Array.Find(units, u => u[1].Length > 0 && !u[1].StartsWith("user@", StringComparison.Ordinal)) is [var id, _])
+        {
+            running = await session.QueryAsync(EtcdProcess.Query(Unknown with { DataDirectory = "/proc/" + id }), cancellationToken);
+        }
+
+        return running is not [{ } etcd, ..] ? throw NotRunning(session) : new(session.HostName, "", etcd.Settings, null, null)
+        {
+            ManagedBy = EtcdManager.Systemd,
+            Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
+                : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
+            ForcesNewCluster = etcd.Settings.ForcesNewCluster,
+        };
+    }
+
+    private static EtcdHostException NotRunning(HostSession session)
+        => new(EtcdError.EtcdNotRunning, session.HostName, MemberSteps.ManifestPath) { Subject = session.HostName };
 
     private static bool IsLoopback(string url) => MemberUrl.Parse(url)?.Host is "127.0.0.1" or "::1" or "localhost";
 }

@@ -41,10 +41,10 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
     {
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
-        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology);
+        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, via);
         HostAnswer answer = await session.QueryAsync([query, texts, decisions], cancellationToken);
         HostEtcd etcd = answer.Of(query);
-        string ca = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+        string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
         var files = new ObservedHost(
             session.HostName, etcd.Manifest ?? etcd.Stopped ?? "",
             etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []),
@@ -54,7 +54,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
             ClusterId = etcd.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null,
             MemberId = etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null,
             IsEtcdRunning = etcd.Own.Count > 0,
-            Config = TryRead(files),
+            Config = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null : TryRead(files),
             Decisions = answer.Of(decisions),
         };
     }

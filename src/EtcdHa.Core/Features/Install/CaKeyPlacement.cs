@@ -2,6 +2,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -63,7 +64,7 @@ internal static class CaKeyPlacement
             var query = new HostQuery<MemberFacts>("", answer => new(
                 new(topology, member, hosts.NameOf(member), stagingPath), answer, answer.Of(etcd), new Dictionary<string, string>()))
             {
-                Steps = [new PendingFileStep(CaCertificatePath(topology), "", 0)],
+                Steps = [new PendingFileStep(member.PathOf(topology, KubeadmCertificates.CaCertificateFile), "", 0)],
                 Needs = [etcd],
             };
             return hosts.TryQueryAsync(member, query, QueryTimeout, cancellationToken);
@@ -105,8 +106,6 @@ internal static class CaKeyPlacement
     // before etcd was ever installed.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
-            || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);
-
-    private static string CaCertificatePath(EtcdTopology topology)
-        => UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+            || facts.State.Paths[facts.Member.PathOf(facts.Target.Topology, KubeadmCertificates.CaCertificateFile)]
+                .Kind == PathKind.Absent);
 }

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -73,8 +72,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
             // Check that the member could rejoin the cluster under its current identity after a restart with the new manifest. If the check
             // fails, report the member's host as failed. No plan is created if any host has failed.
-            string manifest = EtcdManifest.Write(request.Topology, member);
-            if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
+            if (RestartRule.Refusal(facts.Target.HostName, member, facts.Target.Manifest, facts.Etcd, view) is { } refusal)
             {
                 context.Events.HostFailed(member, refusal);
                 changes.Remove(facts);

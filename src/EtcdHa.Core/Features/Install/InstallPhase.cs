@@ -70,12 +70,15 @@ internal static class InstallPhase
     public static Task RequireSameCaAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
     {
         StagingFolder folder = context.Staging;
-        StagedFile ca = new(KubeadmCertificates.CaCertificateFile, folder.Files.Read(folder.CaCertificatePath));
-        HostStep[] steps = [.. MemberSteps.RootFiles(request.Topology.CertificatesDirectory, [ca])];
+        PlannedFile ca = new(KubeadmCertificates.CaCertificateFile, folder.Files.Read(folder.CaCertificatePath));
         return context.OnHostsAsync(
             request.Members,
-            async (member, session, token)
-                => MemberFilesCopier.Decide(request.Target(member, session), steps, await session.ObserveAsync(steps, token)),
+            async (member, session, token) =>
+            {
+                MemberTarget target = request.Target(member, session);
+                HostStep[] steps = [MemberSteps.Certificate(request.Topology, member, ca, target.Access)];
+                MemberFilesCopier.Decide(target, steps, await session.ObserveAsync(steps, token));
+            },
             cancellationToken);
     }
 
@@ -137,6 +140,10 @@ internal static class InstallPhase
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(
             r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
+
+        // A command that keeps a host's manifest also keeps its certificates, and the installation checks that etcd can use them.
+        rows = [.. rows.Where(r => r.Check is not (EtcdHostCheckKind.Certificates or EtcdHostCheckKind.Manifest)
+            || r.Severity == EtcdCheckSeverity.Error || !request.Kept.ContainsKey(r.Member.Name))];
 
         // Show the warnings of the preflight checks. Skip the warnings about problems that the installation will fix, because the plan
         // already shows those fixes.

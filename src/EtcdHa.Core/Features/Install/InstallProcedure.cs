@@ -112,7 +112,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
-        PlanRequest current = (_approved is null ? request : ClusterPlanner.RequestOf(_approved)) with { Keys = _keys };
+        PlanRequest current =
+            (_approved is null ? request : ClusterPlanner.RequestOf(_approved)) with { Keys = _keys, Kept = request.Kept };
         if (_approved is not null)
         {
             ClusterPlanner.RequireCurrentOnWorkstation(_approved, Context.Clock.GetUtcNow());

@@ -2,8 +2,8 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -53,11 +53,12 @@ internal static class MemberCertificatesPhase
             return false;
         }
 
-        IEnumerable<string> keys =
-            KubeadmCertificates.LeafNames.Select(name => UnixPath.Join(context.Topology.CertificatesDirectory, name + ".key"));
-        var isLost = new HostQuery<bool>(
-            $"for key in {PosixShell.Join([.. keys])}; do [ -f \"$key\" ] || echo 'lost|key'; done",
-            answer => answer.Values("lost").Length > 0);
-        return await (await context.Hosts.OpenAsync(member, cancellationToken)).QueryAsync(isLost, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        var target = new MemberTarget(context.Topology, member, session.HostName, context.StagingPath);
+        ExpectedFiles expected = StagedMember.Expect(context.StagingPath, member, includesCaKey: false);
+        HostAnswer answer = await session.QueryAsync([MemberFilesChecker.Query(target, expected, default)], cancellationToken);
+        IReadOnlyList<StagedFile> staged =
+            StagedMember.ReadFiles(context.Staging, member, StagedMember.PlannedFiles(context.Staging, member, includeCaKey: false));
+        return HostKeys.Missing(target, PlannedFile.Of(staged), answer, KubeadmCertificates.FilesOf(includeCaKey: false)).Any();
     }
 }

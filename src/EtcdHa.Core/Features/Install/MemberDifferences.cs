@@ -4,7 +4,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
@@ -73,7 +72,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private IEnumerable<EtcdDifference> OfManifestFolder() =>
     [
-        .. StepComparer.Compare(MemberSteps.StaticPod(_target.Topology, _target.Member, _manifest), facts.State)
+        .. StepComparer.Compare(MemberSteps.StaticPod(_target.Topology, _target.Member, _manifest, _target.Access), facts.State)
             .Where(c => c.Change != EtcdChange.Unchanged)
             .SelectMany(c => c.Path == MemberSteps.ManifestPath && facts.Texts.TryGetValue(c.Path, out string? found)
                 ? OfManifest(c, found)
@@ -86,19 +85,30 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private IEnumerable<EtcdDifference> OfManifest(StepChange change, string found)
     {
-        const EtcdDifferenceKind Manifest = EtcdDifferenceKind.Manifest;
         IEnumerable<EtcdDifference> ofText = found == _manifest ? []
-            : ManifestDifference.Between(_manifest, found) switch
-            {
-                null => [Row(Manifest, change.Path, "a pod that runs etcd", "not an etcd manifest")],
-                [] => [Row(
-                    Manifest, change.Path, "the topology's manifest",
-                    TextDiff.Unified(found, FlagOrder.Like(_manifest, found)).TrimEnd('\n'))],
-                { } named => named.Where(IsDrift).Select(d => Row(
-                    d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
-                    d.Name, d.Expected, d.Actual)),
-            };
+            : EtcdPod.Parse(found) is { } pod ? OfPod(change.Path, pod, EtcdPod.Parse(_manifest)!)
+            : [Row(EtcdDifferenceKind.Manifest, change.Path, "a pod that runs etcd", "not an etcd manifest")];
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
+    }
+
+    private IEnumerable<EtcdDifference> OfPod(string path, EtcdPod found, EtcdPod desired)
+    {
+        foreach (ManifestDifference d in ManifestDifference.Between(desired, found).Where(IsDrift))
+        {
+            yield return Row(
+                d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
+                    d.Name, d.Expected, d.Actual);
+        }
+
+        if (!found.StartsEtcdDirectly)
+        {
+            yield return Row(EtcdDifferenceKind.Manifest, path, "a command that starts etcd", "a shell or another program starts etcd");
+        }
+
+        if (ManifestDrift.OfOutline(found, desired) is { Length: > 0 } diff)
+        {
+            yield return Row(EtcdDifferenceKind.Manifest, path, "the topology's manifest", diff);
+        }
     }
 
     // Compares a file or directory on the host with its desired state, and returns one result for each difference. A plan would list the
@@ -154,7 +164,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         finding.Actual,
         finding.Kind == FileFindingKind.Unexpected && !StagedFile.IsKeyPath(path) ? EtcdCheckSeverity.Warning : EtcdCheckSeverity.Error);
 
-    private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
+    private bool IsDrift(ManifestDifference difference) => !BootstrapFlags.IsIgnored(_target.Topology, difference.Name.TrimStart('-'));
 
     // Compares the flags of the running etcd with the manifest. A difference means that the kubelet has not restarted etcd since the
     // manifest changed.

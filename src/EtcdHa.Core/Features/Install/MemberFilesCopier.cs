@@ -2,6 +2,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -30,7 +31,7 @@ internal static class MemberFilesCopier
             Member = target.Member,
             StagingPath = target.StagingPath,
             HostName = target.HostName,
-            IncludesCaKey = steps.Any(s => s.Target.EndsWith("/" + KubeadmCertificates.CaKeyFile, StringComparison.Ordinal)),
+            IncludesCaKey = steps.Any(s => s.Target == target.Member.PathOf(target.Topology, KubeadmCertificates.CaKeyFile)),
             Steps = results,
             Status = ChangeSummary.Of(results),
             Duration = session.Elapsed,
@@ -52,7 +53,7 @@ internal static class MemberFilesCopier
     }
 
     private static string CaPath(MemberTarget target)
-        => UnixPath.Join(target.Topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+        => target.Member.PathOf(target.Topology, KubeadmCertificates.CaCertificateFile);
 
     private static EtcdHostException Refusal(MemberTarget target)
         => new(EtcdError.HostCaMismatch, target.HostName, CaPath(target)) { Subject = target.Member };

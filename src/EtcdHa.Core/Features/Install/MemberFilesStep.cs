@@ -49,6 +49,7 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
         (IReadOnlyList<StagedFile> pki, string config) =
             StagedMember.Read(target.StagingPath, target.Member, Topology.HoldsCaKey(target.Member));
         return await MemberFilesCopier.CopyAsync(
-            session, target, MemberSteps.MemberFiles(Topology, pki, config), ReplacesCa, tools, cancellationToken);
+            session, target, MemberSteps.MemberFiles(Topology, target.Member, PlannedFile.Of(pki), config, target.Access), ReplacesCa,
+            tools, cancellationToken);
     }
 }

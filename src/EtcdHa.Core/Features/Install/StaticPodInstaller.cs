@@ -35,7 +35,8 @@ internal static class StaticPodInstaller
 
         (string? kubeadm, string manifest) = generator == EtcdManifestGenerator.Kubeadm
             ? await HostKubeadm.ManifestAsync(session, target, cancellationToken)
-            : (null, EtcdManifest.Write(target.Topology, target.Member));
+            : (null, target.Manifest);
+        manifest = kubeadm is null ? manifest : EtcdManifest.Customize(target.Topology, target.Member, manifest);
         IReadOnlyList<StepChange> changes =
             [.. Decide(target, answer, manifest).Where(c => c.Step is not MoveAsideStep || c.Change == EtcdChange.MovedAside)];
         await StaleData.MoveAsync(session, changes, tools, cancellationToken);
@@ -72,8 +73,8 @@ internal static class StaticPodInstaller
     public static IReadOnlyList<HostQuery> Queries(MemberTarget target)
         =>
         [
-            new HostQuery("") { Steps = MemberSteps.StaticPod(target.Topology, target.Member, "") }, ManifestFolder.Query,
-            HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
+            new HostQuery("") { Steps = MemberSteps.StaticPod(target.Topology, target.Member, "", target.Access) },
+            ManifestFolder.Query, HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
 
     /// <summary>Returns the changes that must be made on a member's host before the kubelet can start etcd.</summary>
@@ -87,11 +88,19 @@ internal static class StaticPodInstaller
             throw new EtcdHostException(EtcdError.MemberStopped, target.HostName, target.Member) { Subject = target.Member };
         }
 
-        string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
-        string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        string effective = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+        string? found = answer.Of(HostEtcd.ManifestQuery);
+        string desired = manifest ?? target.Manifest;
+        if (target.Kept is null)
+        {
+            desired = InitialClusterState.For(target.Topology, desired);
+            string kept = BootstrapFlags.Keep(target.Topology, desired, found);
+            desired = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+        }
+
+        RefuseOtherUser(target, found, answer.State.Paths[target.Topology.DataDirectory]);
         return StaleData.Decide(
-            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, effective), answer.State), answer);
+            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access), answer.State),
+            answer);
     }
 
     /// <summary>Returns the warnings to show when a member's manifest is installed, for example that the kubelet is not running.</summary>
@@ -106,6 +115,19 @@ internal static class StaticPodInstaller
         if (answer.Of(ManifestFolder.Query) is { Others: { Count: > 0 } others })
         {
             yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, including {string.Join(", ", others)}.";
+        }
+    }
+
+    // The data would have to change its owner between the stop of the old pod and the start of the new one.
+    private static void RefuseOtherUser(MemberTarget target, string? found, PathState data)
+    {
+        AccessPolicy access = target.Access with { Needs = MemberSteps.Write };
+        if (data.Ids is { } owner && !access.CanUse(owner, data.Mode) && EtcdPod.Parse(found) is { } pod && pod.User != access.Etcd)
+        {
+            throw new EtcdHostException(EtcdError.EtcdUserChanged, target.HostName, access.Etcd, target.Topology.DataDirectory, data.Owner)
+            {
+                Subject = target.Member,
+            };
         }
     }
 

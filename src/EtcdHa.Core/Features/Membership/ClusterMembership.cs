@@ -24,7 +24,7 @@ namespace EtcdHa.Core.Features.Membership;
 internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
-    private readonly PlanRequest _request = new(context.Topology, [member], context.StagingPath, install);
+    private PlanRequest _request = new(context.Topology, [member], context.StagingPath, install);
 
     public EtcdTopology Topology => context.Topology;
 
@@ -39,6 +39,20 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
+
+    /// <summary>Reads the manifest on the member's host, so that <see cref="InstallAsync"/> keeps its content.</summary>
+    /// <param name="before">The member before the change.</param>
+    /// <param name="isResumed">Whether an interrupted attempt may have moved the manifest aside.</param>
+    /// <returns>This object.</returns>
+    public async Task<ClusterMembership> KeepManifestAsync(EtcdMember before, bool isResumed, CancellationToken cancellationToken)
+    {
+        if (await KeptManifests.ForIdentityAsync(context, before, Member, _ => isResumed, cancellationToken) is { } kept)
+        {
+            _request = _request with { Kept = new Dictionary<string, KeptManifest> { [Member.Name] = kept } };
+        }
+
+        return this;
+    }
 
     /// <summary>Checks that the member's host does not belong to another cluster.</summary>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
@@ -297,11 +311,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 string text = KubeadmConfigWriter.Write(topology, other);
                 context.Staging.WriteKubeadmConfig(other, text);
                 HostSession session = await context.Hosts.OpenAsync(other, token);
-                FileStep step = MemberSteps.KubeadmConfig(text);
-                HostState state = await session.ObserveAsync([step], token);
-                if (state.Paths[step.Path].Kind == PathKind.File)
+                foreach (FileStep step in MemberSteps.KubeadmConfig(topology, text))
                 {
-                    await session.PlaceAsync(StepComparer.Compare([step], state), state, token);
+                    HostState state = await session.ObserveAsync([step], token);
+                    if (state.Paths[step.Path].Kind == PathKind.File)
+                    {
+                        await session.PlaceAsync(StepComparer.Compare([step], state), state, token);
+                    }
                 }
             },
             cancellationToken);

@@ -59,13 +59,14 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
 
     protected override async Task<MoveMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember moved = TopologyRules.ValidateMember(member with { Address = address });
+        EtcdMember moved = member.At(TopologyRules.ValidateMember(member with { Address = address }).Address);
         MemberList list = await MemberList.ReadAsync(Context, member, moved, cancellationToken);
         EtcdQuorumMember found = list.Voter(member, moved);
         EtcdTopology desired = list.With(member, moved);
         await Context.Hosts.RedirectAsync(member, moved);
         bool isAnnounced = member.ClientUrl(list.Current) != moved.ClientUrl(desired) && found.PeerUrls.Contains(moved.PeerUrl(desired));
-        return new(For(desired, moved), found.Id!, list.Current.WithSans([member], [moved.Address]), isAnnounced);
+        ClusterMembership kept = await For(desired, moved).KeepManifestAsync(member, isResumed: false, cancellationToken);
+        return new(kept, found.Id!, list.Current.WithSans([member], [moved.Address]), isAnnounced);
     }
 
     private async Task RenewAsync(EtcdTopology before, EtcdMember old, bool isCheck, CancellationToken cancellationToken)

@@ -31,6 +31,6 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
         list.Voter(member, renamed);
         EtcdTopology desired = list.With(member, renamed);
         await Context.Hosts.RedirectAsync(member, renamed);
-        return For(desired, renamed);
+        return await For(desired, renamed).KeepManifestAsync(member, isResumed: false, cancellationToken);
     }
 }

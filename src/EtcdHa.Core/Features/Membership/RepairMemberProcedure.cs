@@ -134,6 +134,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         }
 
         await joining.RequireNotForeignAsync(cancellationToken);
+        await joining.KeepManifestAsync(joining.Member, isRecorded, cancellationToken);
         return new(For(list.Current, member), joining, old ?? there)
         {
             HasDivergedData = hasOtherData,
@@ -165,7 +166,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;
         EtcdSshTarget? own = address == member.Address || member.SshTarget is null ? member.SshTarget
             : member.SshTarget with { HostName = address, HostKeyFingerprint = null };
-        return member with { Address = address, SshTarget = SshTarget ?? own };
+        return member.At(address) with { SshTarget = SshTarget ?? own };
     }
 
     private async Task<bool> HasDivergedDataAsync(CancellationToken cancellationToken)

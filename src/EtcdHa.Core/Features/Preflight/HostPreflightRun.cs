@@ -77,7 +77,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
 
         Task<RemoteAnswer> probe = RunAsync(
             EtcdHostCheckKind.Reachability, "test connections",
-            [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Inspection)],
+            [ReachabilityCheck.Script(endpoints), ExitedScript(Inspection), ImageCheck.Script(subject, Inspection)],
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency)
         {
@@ -114,7 +114,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
 
     /// <summary>Returns whether a process listens on the given port of the member; null if the host could not be inspected.</summary>
     public bool? IsListening(int port) => Inspection is null ? null
-        : ListeningSocket.Read(Inspection).Any(s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port))
+        : ListeningSocket.Read(Inspection).Any(
+            s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port) && !_probe.Values("exited").Contains($"{s.ProcessId}"))
             || (_stopped.Values("listener-was").Contains("listening") && Inspection.Values("listener").Contains($"{port}"));
 
     public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
@@ -139,6 +140,11 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             .. ImageCheck.EvaluateSandbox(subject, Inspection, _probe),
         ];
     }
+
+    // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
+    private static string ExitedScript(HostAnswer inspection) => string.Concat(
+        ListeningSocket.Read(inspection).Select(socket => socket.ProcessId).OfType<int>().Distinct()
+            .Select(id => $"[ -d /proc/{id} ] || echo 'exited|{id}'\n"));
 
     private IEnumerable<CheckResult> Evaluated(IHostCheck check)
     {

@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -32,6 +33,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreSource? _source;
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
+    private Dictionary<string, KeptManifest> _manifests = [];
 
     /// <summary>
     /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
@@ -55,6 +57,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
 
         state = Resumed(state) ?? state;
+        _manifests = await ReadManifestsAsync(state, cancellationToken);
         return state with
         {
             WithoutCertificates = await MemberCertificatesPhase.FindAsync(context.With(state.Desired), state.Members, cancellationToken),
@@ -443,7 +446,18 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     private PlanRequest Install(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new());
+        => new(topology, members, context.StagingPath, new()) { Kept = _manifests };
+
+    // A manifest that was moved aside counts if an interrupted restore moved it, or if it has this cluster's token, as after an uninstall.
+    private async Task<Dictionary<string, KeptManifest>> ReadManifestsAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        KeptManifest?[] found = await Task.WhenAll(state.Members.Select(member => KeptManifests.ForIdentityAsync(
+            context.With(state.Desired), member, member,
+            pod => pod.Settings.GetValueOrDefault("name") == member.Name && (state.Hosts[member.Name].Mark is not null
+                || pod.Settings.GetValueOrDefault(MemberArguments.InitialClusterToken) == context.Topology.InitialClusterToken),
+            cancellationToken)));
+        return state.Members.Zip(found).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Name, pair => pair.Second!);
+    }
 
     private Task ForEachAsync(
         RestoreState state, IEnumerable<EtcdMember> members, Func<HostSession, MemberTarget, DataRestorer, CancellationToken, Task> work,

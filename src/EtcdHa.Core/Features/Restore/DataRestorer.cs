@@ -123,13 +123,15 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             "move the restored data into place",
             MoveAsideScript.Functions + Script($$"""
                 log={{PosixShell.Quote(log)}}
+                owner={{(target.Access.Etcd is { IsRoot: false } user ? user : "$(stat -L -c %u:%g -- \"$data\")")}}
+                chown -R -- "$owner" "$folder/data"
                 data_aside "$data" "$log"
                 {{MoveAsideScript.ArchiveStoppedManifest}}
                 case $log in
                     "$data"/member/*) ;;
                     *)  if [ -e "$folder/data/member/wal" ]; then
                             aside "$log" "$log.$stamp"
-                            mkdir -p -- "${log%/*}"
+                            [ -d "${log%/*}" ] || { mkdir -p -- "${log%/*}"; chown -- "$owner" "${log%/*}"; }
                             mv -T -- "$folder/data/member/wal" "$log"
                             sync -- "${log%/*}/"
                         fi ;;

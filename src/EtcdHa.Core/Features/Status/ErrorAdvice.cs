@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Features.Status;
@@ -13,7 +14,8 @@ internal static class ErrorAdvice
         is BootstrapRefused or MemberDataMissing or HostBelongsToOtherCluster or HostIdentityMismatch or RestoreUnfinished
         or OperationUnfinished or RemovalBreaksQuorum or PlanBreaksQuorum or QuorumAtRisk or ClusterUnhealthy or DataInconsistent
         or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
-        or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown;
+        or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown
+        or UpgradeRefused or DataComparisonFailed || AccessFindings.IsAuthError(error.Message);
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {

@@ -4,6 +4,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
@@ -23,7 +24,7 @@ internal static class HostInspector
         HostQuery<IReadOnlyList<CheckedFile>> files = MemberFilesChecker.Query(target, expected, now);
         HostQuery<KubeletDecision> kubelet = KubeletInstaller.Query(target, target.Kubelet);
         string desired = EtcdManifest.Write(target.Topology, target.Member);
-        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(target.Topology, target.Member, desired);
+        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access);
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
@@ -31,7 +32,7 @@ internal static class HostInspector
         // flags intentionally keep their values from the member's first start. Without the copy, the cluster report would show them as
         // configuration drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
+        pod = MemberSteps.StaticPod(target.Topology, target.Member, kept, target.Access);
         return new ReportedHost(
             await WithDigestAsync(session, answer, cancellationToken),
             [
@@ -91,7 +92,6 @@ internal static class HostInspector
 
     private static List<ReportCertificate> Certificates(MemberTarget target, ExpectedFiles expected, HostAnswer answer)
     {
-        string root = target.Topology.CertificatesDirectory;
         MemberFilesInspection inspected = MemberFilesInspection.Read(answer, KubeadmCertificates.FilesOf(expected.IncludesCaKey));
         var certificates = new List<ReportCertificate>();
         foreach (string name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.CaName))
@@ -99,7 +99,7 @@ internal static class HostInspector
             string file = name + ".crt";
             if (CertificateDocument.TryRead(inspected.Certificate(file) ?? "", out _) is { } document)
             {
-                certificates.Add(ReportCertificate.Of(document, target.Member, name, UnixPath.Join(root, file)));
+                certificates.Add(ReportCertificate.Of(document, target.Member, name, target.Member.PathOf(target.Topology, file)));
             }
         }
 

@@ -225,6 +225,13 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : Row(
                 EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
+        if (Now.ImageDigest is not null && desired.ImageDigest is null)
+        {
+            yield return Row(
+                EtcdUpgradeCheckKind.Image, $"the current image is pinned by a digest, but {EtcdImage.For(desired)} is not",
+                EtcdCheckSeverity.Warning, "After the upgrade, add the new digest to the topology's image, and run Install-EtcdCluster.");
+        }
+
         string[] advisories = [.. EtcdAdvisories.Of(version)];
         yield return advisories.Length == 0 ? Row(EtcdUpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
             : Row(EtcdUpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");

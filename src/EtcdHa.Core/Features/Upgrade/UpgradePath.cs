@@ -77,6 +77,7 @@ internal static partial class UpgradePath
         return EtcdFlagNaming.Rename(topology with
         {
             ImageTag = tag,
+            ImageDigest = tag == topology.ImageTag ? topology.ImageDigest : null,
             KubeadmApiVersion = isRead ? topology.KubeadmApiVersion : release.ApiVersions[^1],
         });
     }
@@ -88,7 +89,7 @@ internal static partial class UpgradePath
         string tag = EtcdImage.TagOf(now);
         return !PlainVersion().IsMatch(etcd) || !Version().IsMatch(tag) ? etcd
             : KubernetesReleases.All.SelectMany(r => r.EtcdTags).Select(t => t.Tag)
-                .Where(_ => now.ImageRepository is null && char.IsDigit(tag[0]))
+                .Where(_ => (now.ImageRepository ?? now.ImageName) is null && char.IsDigit(tag[0]))
                 .FirstOrDefault(known => EtcdImage.VersionOf(known)?.ToString() == etcd)
                 ?? Version().Replace(tag, etcd, 1);
     }

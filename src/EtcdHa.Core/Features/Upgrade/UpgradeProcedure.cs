@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -31,6 +32,9 @@ internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, Et
     /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
     public bool IsUpToDate { get; init; }
 
+    /// <summary>The members' current manifests. The upgrade changes only what the new versions need.</summary>
+    public required IReadOnlyDictionary<string, KeptManifest> Manifests { get; init; }
+
     public bool IsHeldAt(EtcdTopology hop) => Held is not null && hop == Upgrade.Last;
 
     public EtcdMember[] MembersOf(EtcdTopology hop) => [.. hop.Members.Where(m => !IsHeldAt(hop) || m.Name != Held!.Name)];
@@ -52,8 +56,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
 
         ClusterUpgrade upgrade = state.Upgrade;
-        string finish =
-            $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}{(request.MayDowngrade ? " -Downgrade" : "")}";
+        string finish = $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}"
+            + (request.KubernetesVersion is null ? "" : $" -KubernetesVersion {upgrade.Hops[^1].KubernetesVersion}")
+            + (request.MayDowngrade ? " -Downgrade" : "");
         Phase[] change =
         [
             new("record-upgrade", "Record on the hosts that an upgrade is in progress, so that other commands can detect it")
@@ -111,7 +116,11 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         // member.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
-        var state = new UpgradeState(upgrade, view, _held, null);
+        ManifestChange change = request.KubernetesVersion is null ? ManifestChange.EtcdVersion : ManifestChange.KubernetesVersion;
+        var state = new UpgradeState(upgrade, view, _held, null)
+        {
+            Manifests = KeptManifests.ForUpgrade(Context, view.Hosts, upgrade.Hops, change),
+        };
         EtcdTopology first = upgrade.Hops[0];
         if (upgrade.CancelsDowngrade || upgrade.DowngradesDataBefore(first))
         {
@@ -172,7 +181,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             : "";
 
     private PlanRequest Install(UpgradeState state, EtcdTopology hop)
-        => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install);
+        => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install) { Kept = state.Manifests };
 
     private Task<ClusterView> ObserveClusterAsync(CancellationToken cancellationToken)
         => Context.ObserveAsync(Context.Topology.Members, cancellationToken);

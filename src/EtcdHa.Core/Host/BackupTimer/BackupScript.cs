@@ -44,12 +44,16 @@ internal static class BackupScript
         set -eu
         umask 077
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
-        data={{PosixShell.Quote(topology.DataDirectory)}} pki={{PosixShell.Quote(topology.CertificatesDirectory)}}
+        data={{PosixShell.Quote(topology.DataDirectory)}}
         keep={{schedule.KeepLast}}
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
         record_key={{RecordKey}} leader_test={{LeaderTest}}
-        ca_file={{KubeadmCertificates.CaCertificateFile}} clients={{PosixShell.Quote(string.Join(' ', KubeadmCertificates.ClientNames))}}
+        ca_file={{PosixShell.Quote(member.PathOf(topology, KubeadmCertificates.CaCertificateFile))}}
+        client=
+        prefer() { [ -n "$client" ] || [ ! -r "$2" ] || client=$1 client_key=$2; }
+        {{string.Join('\n', KubeadmCertificates.ClientNames.Select(
+            name => $"prefer {PosixShell.Join(member.PathOf(topology, name + ".crt"), member.PathOf(topology, name + ".key"))}"))}}
         {{HostProcesses.UidFunction}}{{ShellScript.Load("backup.sh")}}
         """).ReplaceLineEndings("\n");
 }

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.Certificates;
 
@@ -33,6 +34,12 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
         CertificateFile Named(string name, string? certificate, string? key, string ca)
             => new(name, certificate ?? DefaultPath(directory, name, ".crt"), key ?? DefaultPath(directory, name, ".key"), ca);
     }
+
+    /// <summary>Returns the paths of a member's certificate files. The topology's paths are used if the flags are unknown.</summary>
+    public static IReadOnlyList<CertificateFile> OfMember(EtcdTopology topology, EtcdMember member, EtcdCommandLine? flags = null)
+        => OfMember(
+            topology.CertificatesDirectory,
+            flags ?? EtcdCommandLine.Read(topology.For(member).ExtraArgs.Select(argument => $"--{argument}"), [], []));
 
     /// <summary>Returns the paths of the certificate files that a Kubernetes API server uses to connect to etcd.</summary>
     /// <param name="manifest">The API server's static pod manifest; null to use kubeadm's default paths.</param>

@@ -63,7 +63,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(
             session,
             [etcd, routes],
-            reply => CertificateFile.OfMember(topology.CertificatesDirectory, reply?.Of(etcd).Settings),
+            reply => CertificateFile.OfMember(topology, member, reply?.Of(etcd).Settings),
             name => KubeadmCertificates.LeavesOf(topology, member).FirstOrDefault(profile => profile.Name == name),
             cancellationToken);
         return seen with
@@ -133,7 +133,11 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
                     file, answer.State.Paths, texts[file.Path], key));
         }
 
-        return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
+        return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])))
+        {
+            Pems = texts,
+            Files = files,
+        };
     }
 
     /// <summary>Checks a certificate file and its private key file, and adds any problems to the certificate's status.</summary>
@@ -195,6 +199,12 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 /// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
 internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus> Rows, string CaPem)
 {
+    /// <summary>The files that were inspected.</summary>
+    public IReadOnlyList<CertificateFile> Files { get; init; } = [];
+
+    /// <summary>The certificates in each file, by path. The text is empty if the file is missing.</summary>
+    public IReadOnlyDictionary<string, string> Pems { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The source addresses that the member's host uses to reach the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
 

@@ -34,9 +34,15 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
     /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
     /// </summary>
-    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
+    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names)
+        => Query(names, file => UnixPath.Join(directory, file));
+
+    /// <inheritdoc cref="Query(string, IEnumerable{string})"/>
+    /// <param name="pathOf">Returns the path on the host for a name with the .crt extension.</param>
+    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(
+        IEnumerable<string> names, Func<string, string> pathOf) => new(
         Function.ReplaceLineEndings("\n")
-        + string.Concat(names.Select(name => $"placed {PosixShell.Join(name, UnixPath.Join(directory, name + ".crt"))}\n")),
+        + string.Concat(names.Select(name => $"placed {PosixShell.Join(name, pathOf(name + ".crt"))}\n")),
         answer => answer.Rows("placed", 3).ToDictionary(
             row => row[0],
             row => new PlacedCertificate(
@@ -57,7 +63,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
             || own.CommonName != other.CommonName
-            || !ca.Documents.Any(issuer => issuer is not null && own.WhyNotSignedBy(issuer) is null))
+            || CertificateChain.Verify(Documents, ca.Documents, now).Ca is null)
         {
             return false;
         }

@@ -12,8 +12,17 @@ internal static class HostDatabase
 
     /// <summary>Reads the revision, Raft index and Raft term from the etcd database on a member's host.</summary>
     /// <returns>Null if the database is missing or damaged, or if the host stopped responding.</returns>
-    public static async Task<DataPosition?> PositionAsync(
+    public static Task<DataPosition?> PositionAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+        => ReadAsync<DataPosition?>(hosts, member, path, file => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken);
+
+    /// <summary>Reads the member list from the etcd database on a member's host.</summary>
+    /// <inheritdoc cref="PositionAsync" path="/returns"/>
+    public static Task<IReadOnlyList<EtcdSnapshotMember>?> MembersAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+        => ReadAsync(hosts, member, path, file => SnapshotContent.ReadMembers(file, cancellationToken), cancellationToken);
+
+    private static async Task<T?> ReadAsync<T>(
+        ClusterHosts hosts, EtcdMember member, string path, Func<Stream, T> read, CancellationToken cancellationToken)
     {
         try
         {
@@ -21,13 +30,11 @@ internal static class HostDatabase
             await using var file = new Pages(await RemoteFile.WithoutChecksumAsync(session, path, cancellationToken), cancellationToken);
 
             // Read the etcd database on a dedicated thread, because each read blocks the thread until the host has sent the data.
-            return await Task.Factory.StartNew(
-                () => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
-                TaskScheduler.Default);
+            return await Task.Factory.StartNew(() => read(file), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         catch (Exception e) when (e is EtcdHaException or SnapshotDamageException)
         {
-            return null;
+            return default;
         }
     }
 

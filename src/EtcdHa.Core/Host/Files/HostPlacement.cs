@@ -37,7 +37,7 @@ internal static class HostPlacement
         string[] lines =
         [
             .. pending.Where(c => c.Step is DirectoryStep)
-                .Select(c => Line("make_directory", c.Path, StepChange.Octal(((DirectoryStep)c.Step).Mode))),
+                .Select(c => Line("make_directory", c.Path, c.Mode!, c.Owner!)),
             .. MakeStages(files, id),
             .. StageAll(files),
             own.Length > 0 ? StatScript.Identity : "",
@@ -96,7 +96,7 @@ internal static class HostPlacement
         .. files.Select(f => Line($"verify {f.Word}", f.Step.Sha256, f.Change.Path)),
         "fi",
         .. files.GroupBy(f => f.Change.Owner!).Select(owned => $"chown -- {PosixShell.Quote(owned.Key)} {Words(owned)}"),
-        .. files.GroupBy(f => f.Step.Mode).Select(alike => $"chmod -- {StepChange.Octal(alike.Key)} {Words(alike)}"),
+        .. files.GroupBy(f => f.Change.Mode).Select(alike => $"chmod -- {alike.Key} {Words(alike)}"),
         $"sync -- {Words(files)}",
     ];
 

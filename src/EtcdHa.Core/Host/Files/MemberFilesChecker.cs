@@ -1,6 +1,7 @@
 using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.Files;
 
@@ -13,8 +14,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private const string Absent = "missing";
     private const string CaCertificate = KubeadmCertificates.CaName + ".crt";
 
-    private readonly string _root = target.Topology.CertificatesDirectory;
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
+    private readonly AccessPolicy _access = target.Access;
 
     /// <summary>
     /// Returns a query that checks the certificate and key files on a member's host, and yields one result per file. The results for the
@@ -23,28 +24,39 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
         var checker = new MemberFilesChecker(target, expected, now);
-        HostQuery<MemberFilesInspection> inspection = MemberFilesInspection.Query(checker._root, checker._names, expected.Keys);
-        return new("", answer => [.. checker.Check(answer.State, answer.Of(inspection))]) { Steps = checker.Steps(), Needs = [inspection] };
+        HostQuery<MemberFilesInspection> inspection =
+            MemberFilesInspection.Query(target.Topology.CertificatesDirectory, checker._names, expected.Keys, checker.PathOf);
+        return new("", answer => [.. checker.Check(answer.State, answer.Of(inspection))])
+        {
+            Steps = [.. checker.Steps().Select(named => named.Step)],
+            Needs = [inspection],
+        };
     }
 
-    private HostStep[] Steps() =>
+    private string PathOf(string name) => target.Member.PathOf(target.Topology, name);
+
+    // The name is kubeadm's name for a certificate or key, and is empty for the other steps.
+    private (string Name, HostStep Step)[] Steps() =>
     [
-        MemberSteps.KubeadmConfig(Encoding.UTF8.GetString(expected.KubeadmConfig.GetValueOrDefault().Span)),
-        new DirectoryStep(_root, MemberSteps.DirectoryMode, Enforce: true),
-        new DirectoryStep(UnixPath.Join(_root, "etcd"), MemberSteps.DirectoryMode, Enforce: true),
-        .. MemberSteps.RootFiles(_root, _names.Select(name => new StagedFile(name, default))),
+        .. MemberSteps.KubeadmConfig(target.Topology, Encoding.UTF8.GetString(expected.KubeadmConfig.GetValueOrDefault().Span))
+            .Select(step => ("", step)),
+        .. MemberSteps.CertificateDirectories(target.Topology, target.Member, _names, _access).Select(step => ("", step)),
+        .. _names.Select(name => (name, MemberSteps.Certificate(target.Topology, target.Member, new(name, Array.Empty<byte>()), _access))),
     ];
 
+    // A command that keeps the host's manifest was not asked to remove drift, so it does not look for unexpected files.
     private IEnumerable<CheckedFile> Check(HostState state, MemberFilesInspection inspected) =>
     [
-        .. Steps().Where(step => !IsOmitted(step, state)).Select(step => OfStep(step, state, inspected)),
-        .. inspected.Found.Except(_names.Select(n => UnixPath.Join(_root, n))).Order(StringComparer.Ordinal).Select(Unexpected),
+        .. Steps().Where(named => !IsOmitted(named.Name, named.Step, state))
+        .Select(named => OfStep(named.Name, named.Step, state, inspected)),
+        .. inspected.Found.Where(_ => target.Kept is null).Except(_names.Select(PathOf)).Order(StringComparer.Ordinal).Select(Unexpected),
     ];
 
-    private bool IsOmitted(HostStep step, HostState state) => expected.IsCaKeyOptional
-        && step.Target == UnixPath.Join(_root, KubeadmCertificates.CaKeyFile) && state.Paths[step.Target].Kind == PathKind.Absent;
+    private bool IsOmitted(string name, HostStep step, HostState state) => step is DirectoryStep { Enforce: false }
+        || (state.Paths[step.Target].Kind == PathKind.Absent && (expected.Optional.Contains(name)
+            || (name == KubeadmCertificates.CaKeyFile && (expected.IsCaKeyOptional || target.Kept is not null))));
 
-    private CheckedFile OfStep(HostStep step, HostState state, MemberFilesInspection inspected)
+    private CheckedFile OfStep(string name, HostStep step, HostState state, MemberFilesInspection inspected)
     {
         PathState found = state.Paths[step.Target];
         List<FileFinding> findings = found.Kind == PathKind.Absent
@@ -53,7 +65,6 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         string? certificate = null;
         if (found.Kind == PathKind.File && step is FileStep file)
         {
-            string name = step.Target.StartsWith(_root, StringComparison.Ordinal) ? step.Target[(_root.TrimEnd('/').Length + 1)..] : "";
             certificate = inspected.Certificate(name);
             findings.AddRange(name.Length == 0 ? ConfigFindings(file, found)
                 : StagedFile.IsKeyPath(name) ? KeyFindings(name, found, inspected)
@@ -90,11 +101,18 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
 
     private static string Desired(HostStep step) => step is DirectoryStep ? "a directory" : "a file";
 
-    private static IEnumerable<FileFinding> PermissionFindings(HostStep step, PathState found, HostState state)
+    private IEnumerable<FileFinding> PermissionFindings(HostStep step, PathState found, HostState state)
     {
-        (PathKind kind, string owner, int mode) = step is FileStep file
-            ? (PathKind.File, state.ResolveOwner(file.Owner), file.Mode)
-            : (PathKind.Directory, HostStep.RootOwner, ((DirectoryStep)step).Mode);
+        // An upgrade copies no files, and the running etcd shows that it can use the existing ones.
+        if (target.IsUpgrade)
+        {
+            yield break;
+        }
+
+        (PathKind kind, string owner, int mode) = step is DirectoryStep directory
+            ? (PathKind.Directory, directory.Owner, directory.Mode)
+            : (PathKind.File, ((FileStep)step).Owner, ((FileStep)step).Mode);
+        (owner, mode) = StepComparer.AccessOf(step, owner, mode, state);
         if (found.Kind != kind)
         {
             yield return new(FileFindingKind.Kind, Desired(step), kind == PathKind.File ? "not a regular file" : "not a directory");
@@ -124,7 +142,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             ? CertificateChecks.CheckCa(certificate, null, now).Select(f => f.Text)
             : CertificateChecks.CheckLeaf(
                 certificate, CertificateKey.NotInspected, inspected.Certificate(CaCertificate) ?? "",
-                KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]), target.Topology.KeyAlgorithm, now);
+                KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]),
+                expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
         return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256
             ? findings.Append(new(FileFindingKind.Ca, Rule, "differs from the CA in the staging folder"))

@@ -44,8 +44,9 @@ internal sealed class MemberFilesInspection(
     /// </summary>
     /// <param name="known">The private keys in the staging folder. For a key file on the host that is identical to one of these keys, the
     /// public key is already known, so the query does not run openssl.</param>
+    /// <param name="pathOf">Returns the path on the host for each of the names.</param>
     public static HostQuery<MemberFilesInspection> Query(
-        string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
+        string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known, Func<string, string> pathOf)
     {
         return new(
             Functions + string.Concat(names.Select(QueryFor)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
@@ -53,7 +54,7 @@ internal sealed class MemberFilesInspection(
 
         string QueryFor(string name)
         {
-            string path = PosixShell.Quote(UnixPath.Join(root, name));
+            string path = PosixShell.Quote(pathOf(name));
             string sha256 = known.GetValueOrDefault(name)?.Sha256 ?? "unknown";
             return StagedFile.IsKeyPath(name) ? $"public_key {path} {sha256}\n" : $"certificate {path}\n";
         }

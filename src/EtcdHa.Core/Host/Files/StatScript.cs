@@ -106,15 +106,18 @@ internal static class StatScript
             "absent" => PathKind.Absent,
             _ => PathKind.Other,
         };
-        return kind == PathKind.Absent
-            ? PathState.Absent
-            : new PathState(kind, fields[2], StepChange.FromOctal(fields[3]), fields[5], Seconds(fields[4]));
+        var state = new PathState(kind, fields[2], StepChange.FromOctal(fields[3]), fields[5], Number(fields[4]));
+        return kind == PathKind.Absent ? PathState.Absent
+            : fields[2].Split(':') is not [var user, var group, var userId, var groupId] ? state
+            : state with { Owner = $"{NameOr(user, userId)}:{NameOr(group, groupId)}", Ids = new(Number(userId), Number(groupId)) };
+
+        static string NameOr(string name, string id) => name == "UNKNOWN" ? id : name;
     }
 
     private static UnitState ReadUnit(string[] fields) => new(
-        fields[1], fields[2], fields[3], fields[4], Seconds(fields[5]),
+        fields[1], fields[2], fields[3], fields[4], Number(fields[5]),
         string.Join(RemoteAnswer.Separator, fields[6..]).Split(ArgumentSeparator, StringSplitOptions.RemoveEmptyEntries));
 
-    private static long Seconds(string digits)
-        => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) ? seconds : 0;
+    private static long Number(string digits)
+        => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : 0;
 }

@@ -47,7 +47,8 @@ internal static class KubeletInstaller
                 async () =>
                 {
                     unit = await RestartAsync(session, target, unit, tools, cancellationToken);
-                    if (KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
+                    if (restart.Step is UnitStep { Argument.Length: > 0 }
+                        && KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
                         throw new EtcdHostException(
@@ -110,6 +111,12 @@ internal static class KubeletInstaller
                 throw refusal;
             }
 
+            if (IsLeftAlone(target, unit, answer.State))
+            {
+                HostStep[] start = unit.IsRunning ? [] : [new UnitStep(MemberSteps.KubeletUnit, [], "")];
+                return new(new(EtcdKubeletGeneration.Auto), facts.Version, unit, StepComparer.Compare(start, answer.State));
+            }
+
             if (KubeletRequirements.Unmet(target, options, facts).Select(unmet => unmet.Error).FirstOrDefault() is { } error)
             {
                 throw error;
@@ -131,6 +138,18 @@ internal static class KubeletInstaller
             : unit.LoadState == "masked" ? EtcdError.KubeletMasked
             : version is null ? EtcdError.KubeletBinaryNotFound
             : null;
+
+    // A kubelet that was never configured restarts in a loop with kubeadm's --kubeconfig, so it can be running at any one moment.
+    private static bool IsLeftAlone(MemberTarget target, UnitState unit, HostState state)
+    {
+        bool isUnmanaged = target.Topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.Kubelet);
+        bool isStandalone = unit.IsRunning && unit.Arguments.Count > 1
+            && !unit.Arguments.Any(a => a.Contains("kubeconfig", StringComparison.Ordinal));
+        bool hasLostConfig = unit.Arguments.Contains($"--config={target.Kubelet.ConfigPath}")
+            && state.Paths.GetValueOrDefault(target.Kubelet.ConfigPath)?.Kind == PathKind.Absent;
+        return isUnmanaged ? isStandalone || state.Paths[target.Kubelet.DropInPath].Kind == PathKind.File
+            : isStandalone && target.Kept is not null && !hasLostConfig;
+    }
 
     private static async Task<UnitState> RestartAsync(
         HostSession session, MemberTarget target, UnitState unit, StepTools tools, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2164
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the function uid, and these variables:
-# $endpoint, $data, $pki, $ca_file, $clients, $keep, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
+# $endpoint, $data, $ca_file, $client, $client_key, $keep, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
@@ -43,11 +43,9 @@ done
 [ -n "$tool" ] || end 1 'etcd is not running on this host'
 [ -x "$tool" ] || end 1 'the etcd container has no /usr/local/bin/etcdctl'
 
-for client in $clients; do
-    [ ! -r "$pki/$client.key" ] || break
-done
-export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$pki/$ca_file"
-export ETCDCTL_CERT="$pki/$client.crt" ETCDCTL_KEY="$pki/$client.key"
+[ -n "$client" ] || end 1 'the host has no client certificate for etcd'
+export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"
+export ETCDCTL_CERT="$client" ETCDCTL_KEY="$client_key"
 output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 leader=$(field Leader)
 [ "$leader" != "$(field MemberID)" ] || is_leader=yes

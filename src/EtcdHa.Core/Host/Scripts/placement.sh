@@ -5,10 +5,11 @@
 cleanup() { rm -rf -- "$@"; }
 make_directory() {
     if [ ! -d "$1" ]; then
-        [ -d "${1%/*}/" ] || make_directory "${1%/*}" 0755
+        [ -d "${1%/*}/" ] || make_directory "${1%/*}" 0755 root:root
         mkdir -- "$1"
     fi
-    chown -- root:root "$1"; chmod -- "$2" "$1"; sync -- "$1" "${1%/*}/"
+    if [ "$3" = etcd:etcd ] && ! id etcd >/dev/null 2>&1; then useradd --system --user-group --home-dir "$1" --shell /bin/false etcd; fi
+    chown -- "$3" "$1"; chmod -- "$2" "$1"; sync -- "$1" "${1%/*}/"
 }
 make_stage() {
     find "${1%/*}/" -maxdepth 1 -type d -name '.etcdha.*' -mmin +60 -exec rm -rf -- {} + || :

@@ -12,7 +12,7 @@ stat_paths() {
         elif [ -e "$p" ] || [ -L "$p" ]; then kinds="$kinds other"; set -- "$@" "$p"
         else kinds="$kinds absent"; fi
     done
-    [ $# -eq 0 ] || stats=$(stat -c '%U:%G|%a|%Y' -- "$@")$newline
+    [ $# -eq 0 ] || stats=$(stat -c '%U:%G:%u:%g|%a|%Y' -- "$@")$newline
     for kind in $kinds; do
         [ "$kind" != absent ] || continue
         p=$1; shift

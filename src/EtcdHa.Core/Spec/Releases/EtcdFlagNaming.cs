@@ -32,6 +32,9 @@ internal static class EtcdFlagNaming
         };
     }
 
+    /// <summary>Returns all flags of a manifest with the names that an etcd version expects.</summary>
+    public static EtcdNameValue[] Rename(EtcdNameValue[] flags, Version etcd) => Rename(flags, etcd, beside: []);
+
     private static EtcdNameValue[] Rename(IReadOnlyList<EtcdNameValue> arguments, Version etcd, EtcdNameValue[] beside)
     {
         EtcdNameValue[] renamed = [.. arguments.SelectMany(a => Names(a, etcd, beside))];

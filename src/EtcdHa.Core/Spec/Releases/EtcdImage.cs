@@ -6,10 +6,31 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <summary>The etcd image of a topology: <c>&lt;repository&gt;/etcd:&lt;tag&gt;</c>.</summary>
 internal static partial class EtcdImage
 {
-    /// <summary>Returns the image that kubeadm writes into the manifest.</summary>
+    public const string DefaultName = "etcd";
+
+    /// <summary>Returns the image in the members' manifests.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string For(EtcdTopology topology) =>
-        $"{RepositoryOf(topology)}/etcd:{TagOf(topology)}";
+        $"{RepositoryOf(topology)}/{topology.ImageName ?? DefaultName}:{TagOf(topology)}"
+            + (topology.ImageDigest is null ? "" : "@" + topology.ImageDigest);
+
+    /// <summary>Splits an image reference into its parts. The tag and the digest are null if the reference has none.</summary>
+    /// <returns>Null if the reference has no repository.</returns>
+    public static (string Repository, string Name, string? Tag, string? Digest)? Parse(string image)
+        => Reference().Match(image) is not { Success: true, Groups: var parts } ? null : (
+            parts["repository"].Value, parts["name"].Value, parts["tag"].Success ? parts["tag"].Value : null,
+            parts["digest"].Success ? parts["digest"].Value : null);
+
+    /// <summary>Returns a copy of the topology that uses a full image reference.</summary>
+    /// <exception cref="EtcdTopologyException"><c>ImageReferenceInvalid</c>: the reference has no repository or no tag.</exception>
+    public static EtcdTopology With(EtcdTopology topology, string image) => Parse(image) is (var repository, var name, { } tag, var digest)
+        ? topology with
+            { ImageRepository = repository, ImageName = name == DefaultName ? null : name, ImageTag = tag, ImageDigest = digest }
+        : throw new EtcdTopologyException(EtcdError.ImageReferenceInvalid, image);
+
+    /// <summary>Checks whether two references name the same image. The container runtime ignores the tag if there is a digest.</summary>
+    public static bool AreSame(string one, string other)
+        => one == other || (Parse(one) is { Digest: not null } a && Parse(other) is { } b && a with { Tag = b.Tag } == b);
 
     /// <summary>Returns the topology's image repository, or kubeadm's default for the Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
@@ -55,6 +76,11 @@ internal static partial class EtcdImage
     };
 
     private static readonly Version FirstWithFeatureGates = new(3, 6, 0);
+
+    [GeneratedRegex(
+        @"\A(?<repository>[^@\s]+)/(?<name>[a-z0-9]+([._-]+[a-z0-9]+)*)(:(?<tag>[^:@/\s]+))?(@(?<digest>[a-z0-9]+:[0-9a-f]{32,}))?\z",
+        RegexOptions.CultureInvariant)]
+    private static partial Regex Reference();
 
     [GeneratedRegex(@"\Av?([0-9]{1,5})\.([0-9]{1,5})\.([0-9]{1,5})(?![0-9])", RegexOptions.CultureInvariant)]
     private static partial Regex LeadingVersion();

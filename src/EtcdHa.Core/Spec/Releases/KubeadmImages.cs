@@ -65,7 +65,8 @@ internal static class KubeadmImages
         string tag = EtcdImage.TagOf(topology);
         return new()
         {
-            Repository = (topology.ImageRepository ?? imageRepository ?? EtcdImage.RepositoryOf(topology)) + "/etcd",
+            Repository = (topology.ImageRepository ?? imageRepository ?? EtcdImage.RepositoryOf(topology))
+                + "/" + (topology.ImageName ?? EtcdImage.DefaultName),
             Tag = tag,
             EtcdVersion = EtcdImage.VersionOf(tag)?.ToString(),
             KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),

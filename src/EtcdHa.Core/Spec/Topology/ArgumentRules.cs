@@ -9,10 +9,6 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static partial class ArgumentRules
 {
-    private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
-    private const string Certificates =
-        "Set the topology's CertificatesDirectory instead. The certificate files in that directory must have kubeadm's default names.";
-
     /// <summary>
     /// The etcd flags that users may not set as extra arguments. Each flag maps to a message that explains why, or that names the topology
     /// setting to use instead.
@@ -24,16 +20,7 @@ internal static partial class ArgumentRules
         ["initial-cluster"] = "The flag is generated from Members.",
         ["initial-cluster-state"] = "EtcdHa sets this flag to 'new' before the cluster is bootstrapped, and to 'existing' afterward.",
         [MemberArguments.InitialClusterToken] = "Set InitialClusterToken.",
-        ["listen-peer-urls"] = AddressAndPorts,
-        ["listen-client-urls"] = AddressAndPorts,
-        ["advertise-client-urls"] = AddressAndPorts,
-        ["initial-advertise-peer-urls"] = AddressAndPorts,
-        ["cert-file"] = Certificates,
-        ["key-file"] = Certificates,
-        ["trusted-ca-file"] = Certificates,
-        ["peer-cert-file"] = Certificates,
-        ["peer-key-file"] = Certificates,
-        ["peer-trusted-ca-file"] = Certificates,
+        ["initial-advertise-peer-urls"] = "Set the member's Address, DnsName and PeerPort instead.",
         ["client-cert-auth"] = "Clients must present a certificate, because etcd has no other access control.",
         ["peer-client-cert-auth"] = "Peers must present a certificate, because etcd has no other access control.",
         ["config-file"] = "etcd ignores all flags when it has a configuration file. Pass the settings as extra arguments.",
@@ -46,13 +33,27 @@ internal static partial class ArgumentRules
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
     /// <summary>
+    /// Checks whether a flag sets one of a member's URLs or certificate paths. The flag is always generated, but can be overridden.
+    /// </summary>
+    public static bool IsLocation(string flag)
+        => EtcdUrls.Flags.Contains(flag) || CertificatePaths.Flags.Values.Contains(flag) || flag == CertificatePaths.PeerCaFlag;
+
+    /// <summary>Checks whether a manifest without one of kubeadm's flags still starts the same member.</summary>
+    public static bool CanOmit(string flag)
+        => FlagName().IsMatch(flag) && !IsLocation(flag) && (!IsOwned(flag) || flag.EndsWith("-cert-auth", StringComparison.Ordinal));
+
+    /// <summary>
     /// Validates the extra etcd arguments and environment variables that the topology sets for all members. If a member also has its own
     /// arguments or variables, they are validated together with the topology's.
     /// </summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
-        ILookup<bool, EtcdMember> members = topology.Members.ToLookup(m => m.ExtraArgs.Count + m.ExtraEnvs.Count > 0);
-        Check(topology, [.. members[false]], warnings);
+        ILookup<bool, EtcdMember> members = topology.Members.ToLookup(
+            m => m.ExtraArgs.Count + m.ExtraEnvs.Count + m.OmittedArgs.Count + m.Patches.Count > 0);
+
+        // A path in the topology's arguments may be mounted by each member's own patches.
+        Check(members[false].Any() ? topology : topology with { Patches = topology.For(topology.Members[0]).Patches },
+            [.. members[false]], warnings);
         foreach (EtcdMember member in members[true])
         {
             EtcdTopology view = topology.For(member);
@@ -96,6 +97,8 @@ internal static partial class ArgumentRules
 
     private static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
+        topology.Patches.ToList().ForEach(patch => PatchFields.Parse(patch));
+        topology.OmittedArgs.ToList().ForEach(CheckOmitted);
         foreach (EtcdNameValue argument in topology.ExtraArgs.Where(a => !MatchesManifestDefault(a, topology)))
         {
             CheckArgument(argument);
@@ -139,32 +142,33 @@ internal static partial class ArgumentRules
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
-    private static string? ManifestDefault(string name, EtcdTopology topology)
+    private static string? ManifestDefault(string name, EtcdTopology topology) => name switch
     {
-        string certificates = topology.CertificatesDirectory + "/etcd";
-        return name switch
-        {
-            "data-dir" => topology.DataDirectory,
-            "client-cert-auth" or "peer-client-cert-auth" => "true",
-            "trusted-ca-file" or "peer-trusted-ca-file" => certificates + "/ca.crt",
-            "cert-file" => certificates + "/server.crt",
-            "key-file" => certificates + "/server.key",
-            "peer-cert-file" => certificates + "/peer.crt",
-            "peer-key-file" => certificates + "/peer.key",
-            _ => null,
-        };
-    }
+        "data-dir" => topology.DataDirectory,
+        "client-cert-auth" or "peer-client-cert-auth" => "true",
+        _ => null,
+    };
 
     private static void CheckPath(EtcdNameValue argument, EtcdTopology topology)
     {
         bool isPath = argument.Name.EndsWith("-file", StringComparison.Ordinal) || argument.Name.EndsWith("-dir", StringComparison.Ordinal);
-        string mounted = topology.CertificatesDirectory + "/etcd";
-        bool isMounted = new[] { mounted, topology.DataDirectory }.Any(d => argument.Value.StartsWith(d + "/", StringComparison.Ordinal))
+        string certificates = topology.CertificatesDirectory + "/etcd";
+        string[] mounted = [certificates, topology.DataDirectory, .. PatchFields.MountPaths(topology.Patches)];
+        bool isMounted = (mounted.Any(path => SettingsRules.IsWithin(argument.Value, path.TrimEnd('/')))
+                || (argument.Name == WalVolume.Flag && WalVolume.DirectoryOf(argument.Value, topology.DataDirectory) is not null))
             && !argument.Value.Contains("/../", StringComparison.Ordinal);
-        if (isPath && argument.Value.Length > 0 && !isMounted)
+        if (isPath && argument.Value.Length > 0 && !isMounted && topology.ManagedBy != EtcdManager.Systemd)
         {
             throw new EtcdTopologyException(
-                EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, mounted, topology.DataDirectory);
+                EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, certificates, topology.DataDirectory);
+        }
+    }
+
+    private static void CheckOmitted(string flag)
+    {
+        if (!CanOmit(flag))
+        {
+            throw new EtcdTopologyException(EtcdError.OmittedArgInvalid, flag);
         }
     }
 
@@ -189,7 +193,7 @@ internal static partial class ArgumentRules
         HashSet<string> flags = [.. topology.ExtraArgs.Select(a => a.Name), .. Owned.Keys, .. ReplaceableFlags(topology)];
         foreach (string name in topology.ExtraEnvs.Select(e => e.Name))
         {
-            if (FlagOf(name) is { } flag && flags.Contains(flag))
+            if (FlagOf(name) is { } flag && (flags.Contains(flag) || IsLocation(flag)))
             {
                 throw new EtcdTopologyException(EtcdError.ExtraEnvShadowed, name, flag);
             }

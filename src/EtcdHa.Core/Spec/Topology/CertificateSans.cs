@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class CertificateSans
 {
     public static IReadOnlyList<string> Server(EtcdTopology topology, EtcdMember member) =>
-        [.. Own(member).Concat(member.ServerCertSans).Concat(topology.ServerCertSans).Distinct(StringComparer.Ordinal)];
+    [
+        .. Own(member).Append(member.ClientHost(topology)).Concat(member.ServerCertSans).Concat(topology.ServerCertSans)
+            .Distinct(StringComparer.Ordinal),
+    ];
 
     public static IReadOnlyList<string> Peer(EtcdTopology topology, EtcdMember member) =>
         [.. Own(member).Concat(member.PeerCertSans).Concat(topology.PeerCertSans).Distinct(StringComparer.Ordinal)];

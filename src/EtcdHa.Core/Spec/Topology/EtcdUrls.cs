@@ -9,6 +9,13 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static class EtcdUrls
 {
+    public const string ListenClientFlag = "listen-client-urls";
+    public const string ListenPeerFlag = "listen-peer-urls";
+    public const string AdvertiseClientFlag = "advertise-client-urls";
+
+    /// <summary>The URL flags that are generated from a member's address, unless an extra argument sets them.</summary>
+    public static IReadOnlyList<string> Flags { get; } = [ListenPeerFlag, ListenClientFlag, AdvertiseClientFlag];
+
     public static int EffectiveClientPort(this EtcdMember member, EtcdTopology topology) => member.ClientPort ?? topology.ClientPort;
 
     public static int EffectivePeerPort(this EtcdMember member, EtcdTopology topology) => member.PeerPort ?? topology.PeerPort;
@@ -19,7 +26,29 @@ internal static class EtcdUrls
     /// Returns the advertised client URL, such as <c>https://10.0.0.6:2379</c>. It uses the DNS name if the member has one.
     /// </summary>
     public static string ClientUrl(this EtcdMember member, EtcdTopology topology) =>
-        "https://" + HostAndPort(member.DnsName ?? member.Address, member.EffectiveClientPort(topology));
+        "https://" + HostAndPort(member.ClientHost(topology), member.EffectiveClientPort(topology));
+
+    /// <summary>
+    /// Returns the address or DNS name at which clients reach the member. It may be in another network than the peers use.
+    /// </summary>
+    public static string ClientHost(this EtcdMember member, EtcdTopology topology)
+        => MainUrl(member.ExtraValue(topology, AdvertiseClientFlag), member.DnsName ?? member.Address)?.Host
+            ?? member.DnsName ?? member.Address;
+
+    /// <summary>
+    /// Chooses the URL that EtcdHa and the API servers use from a list of URLs: the https URL with the given host, or else the first https
+    /// URL that other hosts can reach. Returns null if the list has no such URL.
+    /// </summary>
+    public static MemberUrl? MainUrl(string? urls, string host)
+        => Parse(urls).Where(url => url is { Scheme: "https", IsLocal: false }).OrderBy(url => url.Host != host).FirstOrDefault();
+
+    /// <summary>Parses the value of a URL flag. Entries that are not URLs are skipped.</summary>
+    public static IEnumerable<MemberUrl> Parse(string? urls)
+        => (urls ?? "").Split(',', StringSplitOptions.TrimEntries).Select(MemberUrl.Parse).OfType<MemberUrl>();
+
+    /// <summary>Replaces one host with another in a list of URLs. Any other text is returned unchanged.</summary>
+    public static string WithHost(string urls, string from, string to) => string.Join(
+        ',', urls.Split(',').Select(text => MemberUrl.Parse(text) is { } url && url.Host == from ? $"{url with { Host = to }}" : text));
 
     /// <summary>
     /// Returns the advertised peer URL, such as <c>https://10.0.0.6:2380</c>. It uses the DNS name if the member has one.
@@ -29,7 +58,9 @@ internal static class EtcdUrls
 
     /// <summary>Returns the URL on which the member listens for clients, such as <c>https://10.0.0.6:2379</c>.</summary>
     public static string ListenClientUrl(this EtcdMember member, EtcdTopology topology) =>
-        "https://" + HostAndPort(member.Address, member.EffectiveClientPort(topology));
+        "https://" + HostAndPort(
+            member.ClientHost(topology) is var host && IpLiteral.TryParse(host, out _) ? host : member.Address,
+            member.EffectiveClientPort(topology));
 
     /// <summary>Returns the URL on which the member listens for peers, such as <c>https://10.0.0.6:2380</c>.</summary>
     public static string ListenPeerUrl(this EtcdMember member, EtcdTopology topology) =>

@@ -34,7 +34,10 @@ internal static class ExternalEndpoints
 
         string host = url.IdnHost.Trim('[', ']');
         EtcdMember[] there =
-            [.. row.Topology.Members.Where(m => m.DnsName == host || m.Address == host || addresses[host].Contains(m.Address))];
+        [
+            .. row.Topology.Members.Where(m => m.DnsName == host || m.Address == host || m.ClientHost(row.Topology) == host
+                || addresses[host].Contains(m.Address) || addresses[host].Contains(m.ClientHost(row.Topology))),
+        ];
         EtcdMember? member = there.FirstOrDefault(m => m.EffectiveClientPort(row.Topology) == url.Port) ?? there.FirstOrDefault();
         return row with
         {

@@ -32,8 +32,37 @@ internal static class ListenerRules
                     $"The MetricsPort of {member} already sets this flag. Specify either MetricsPort or the extra argument, not both.");
             }
 
+            CheckReachable(member, topology, EtcdUrls.ListenClientFlag, member.EffectiveClientPort(topology));
+            CheckReachable(member, topology, EtcdUrls.AdvertiseClientFlag, member.EffectiveClientPort(topology));
+            CheckReachable(member, topology, EtcdUrls.ListenPeerFlag, member.EffectivePeerPort(topology));
             CheckConflicts(member, topology);
         }
+    }
+
+    // An extra argument may add URLs, but the member must remain reachable at its own port.
+    private static void CheckReachable(EtcdMember member, EtcdTopology topology, string flag, int port)
+    {
+        if (member.ExtraValue(topology, flag) is not { } urls)
+        {
+            return;
+        }
+
+        MemberUrl? main = EtcdUrls.MainUrl(urls, member.DnsName ?? member.Address);
+        string? problem = flag != EtcdUrls.AdvertiseClientFlag
+                ? EtcdUrls.Parse(urls).Any(url => url.Scheme == "https" && url.Port == port && (!url.IsLocal || url.IsWildcard)) ? null
+                : $"Member {member} must listen on an https URL with port {port} that other hosts can reach."
+            : main?.Port != port ? $"Member {member} must advertise an https URL with its client port, {port}."
+            : topology.Members.Any(other => other.Name != member.Name && (HasOwn(other) || !HasOwn(member))
+                && other.ClientUrl(topology) == main.ToString())
+                ? $"Two members would advertise {main}. Set this flag separately for each member."
+            : null;
+        if (problem is not null)
+        {
+            throw new EtcdTopologyException(EtcdError.ExtraArgConflict, flag, problem);
+        }
+
+        // The topology may be one member's view, in which that member's arguments appear as the cluster's.
+        bool HasOwn(EtcdMember one) => one.ExtraArgs.Any(argument => argument.Name == flag);
     }
 
     // Checks whether the MetricsPort setting gives a member a metrics port other than kubeadm's default, 2381. The member's own MetricsPort

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
@@ -24,11 +25,28 @@ internal static class MemberArguments
     {
         ExtraArgs = [.. topology.ExtraArgs.Where(a => member.ExtraArgs.All(own => own.Name != a.Name)), .. member.ExtraArgs],
         ExtraEnvs = [.. topology.ExtraEnvs.Where(e => member.ExtraEnvs.All(own => own.Name != e.Name)), .. member.ExtraEnvs],
+        OmittedArgs = [.. topology.OmittedArgs.Union(member.OmittedArgs)],
+        Patches = [.. topology.Patches.Except(member.Patches), .. member.Patches],
     };
 
     /// <summary>Returns the value of a flag in a member's effective extra arguments, or null if the flag is not set.</summary>
     public static string? ExtraValue(this EtcdMember member, EtcdTopology topology, string flag)
-        => topology.For(member).ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value;
+        => (member.ExtraArgs.LastOrDefault(a => a.Name == flag) ?? topology.ExtraArgs.LastOrDefault(a => a.Name == flag))?.Value;
+
+    /// <summary>Returns a member with another IP address. The address is also replaced in its extra arguments and patches.</summary>
+    public static EtcdMember At(this EtcdMember member, string address) => member with
+    {
+        Address = address,
+        ExtraArgs = [.. member.ExtraArgs.Select(a => new EtcdNameValue(a.Name, EtcdUrls.WithHost(a.Value, member.Address, address)))],
+        Patches =
+        [
+            .. member.Patches.Select(patch => patch with
+            {
+                Content = Regex.Replace(
+                    patch.Content, $@"(?<![\w.:]){Regex.Escape(member.Address)}(?![\w.])", address, RegexOptions.CultureInvariant),
+            }),
+        ],
+    };
 
     /// <summary>
     /// Returns a member's extra etcd arguments, in the same order as in the kubeadm HA etcd guide. If the topology has an
@@ -49,9 +67,9 @@ internal static class MemberArguments
         arguments.AddRange(
         [
             new("name", member.Name),
-            new("listen-peer-urls", member.ListenPeerUrl(topology)),
-            new("listen-client-urls", member.ListenClientUrl(topology)),
-            new("advertise-client-urls", member.ClientUrl(topology)),
+            GivenOr(EtcdUrls.ListenPeerFlag, member.ListenPeerUrl(topology)),
+            GivenOr(EtcdUrls.ListenClientFlag, member.ListenClientUrl(topology)),
+            GivenOr(EtcdUrls.AdvertiseClientFlag, member.ClientUrl(topology)),
             new("initial-advertise-peer-urls", member.PeerUrl(topology)),
         ]);
         bool metricsGiven = member.ExtraValue(topology, EtcdFlags.ListenMetricsUrls) is not null;
@@ -60,7 +78,9 @@ internal static class MemberArguments
             arguments.Add(new(EtcdFlags.ListenMetricsUrls, EtcdUrls.DefaultMetricsUrl(member, topology)));
         }
 
-        arguments.AddRange(topology.For(member).ExtraArgs);
+        arguments.AddRange(topology.For(member).ExtraArgs.Where(a => !EtcdUrls.Flags.Contains(a.Name)));
         return arguments;
+
+        EtcdNameValue GivenOr(string flag, string generated) => new(flag, member.ExtraValue(topology, flag) ?? generated);
     }
 }

@@ -10,6 +10,8 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
 {
     private static readonly Dictionary<string, string> Uses = new(StringComparer.Ordinal)
     {
+        [EtcdUrls.ListenClientFlag] = "client",
+        [EtcdUrls.ListenPeerFlag] = "peer",
         [EtcdFlags.ListenMetricsUrls] = "metrics",
         ["listen-client-http-urls"] = "HTTP",
     };
@@ -20,14 +22,14 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
     public static IEnumerable<MemberListener> Of(EtcdMember member, EtcdTopology topology)
     {
         (string Flag, string Url)[] given = [.. GivenUrls(topology.For(member))];
-        (string, string)[] metrics = given.Any(g => g.Flag == EtcdFlags.ListenMetricsUrls) ? []
-            : [(EtcdFlags.ListenMetricsUrls, member.MetricsUrl(topology))];
-        return
+        (string Flag, string Url)[] generated =
         [
-            new("client", "listen-client-urls", member.Address, member.EffectiveClientPort(topology)),
-            new("peer", "listen-peer-urls", member.Address, member.EffectivePeerPort(topology)),
-            .. metrics.Concat(given).Distinct().Select(g => Of(g.Item1, g.Item2)).OfType<MemberListener>(),
+            (EtcdUrls.ListenClientFlag, member.ListenClientUrl(topology)),
+            (EtcdUrls.ListenPeerFlag, member.ListenPeerUrl(topology)),
+            (EtcdFlags.ListenMetricsUrls, member.MetricsUrl(topology)),
         ];
+        return generated.ExceptBy(given.Select(g => g.Flag), g => g.Flag).Concat(given).Distinct().Select(g => Of(g.Flag, g.Url))
+            .OfType<MemberListener>();
     }
 
     /// <summary>

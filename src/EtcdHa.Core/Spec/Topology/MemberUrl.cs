@@ -8,6 +8,12 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
     /// <summary>Whether the host is an IP address rather than a DNS name.</summary>
     public bool IsAddress => IpLiteral.TryParse(Host, out _);
 
+    /// <summary>Whether the host stands for all addresses of a machine.</summary>
+    public bool IsWildcard => Host is "0.0.0.0" or "::";
+
+    /// <summary>Whether the URL works only on the machine that listens on it.</summary>
+    public bool IsLocal => IsWildcard || Host is "127.0.0.1" or "::1" or "localhost";
+
     /// <summary>Parses a single URL with a host and a port. Returns null for any other text.</summary>
     public static MemberUrl? Parse(string text)
     {

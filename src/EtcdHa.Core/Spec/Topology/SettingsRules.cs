@@ -90,6 +90,11 @@ internal static partial class SettingsRules
         {
             throw new EtcdTopologyException(EtcdError.ImageTagInvalid, tag);
         }
+
+        if ((topology.ImageName ?? topology.ImageDigest) is not null)
+        {
+            EtcdImage.With(topology, EtcdImage.For(topology));
+        }
     }
 
     private static void CheckPaths(EtcdTopology topology)
@@ -189,7 +194,7 @@ internal static partial class SettingsRules
             : trimmed;
     }
 
-    private static bool IsWithin(string path, string directory) =>
+    public static bool IsWithin(string path, string directory) =>
         path == directory || path.StartsWith(directory + "/", StringComparison.Ordinal);
 
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\z", RegexOptions.CultureInvariant)]

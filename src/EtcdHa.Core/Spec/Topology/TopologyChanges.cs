@@ -17,7 +17,7 @@ internal static class TopologyChanges
     {
         EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
             ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
-        EtcdMember? now = old is null ? null : old with { Name = changed.Name, Address = changed.Address, SshTarget = changed.SshTarget };
+        EtcdMember? now = old is null ? null : old.At(changed.Address) with { Name = changed.Name, SshTarget = changed.SshTarget };
         return file with
         {
             ClusterId = desired.ClusterId ?? file.ClusterId,
@@ -43,6 +43,7 @@ internal static class TopologyChanges
         KubernetesVersion = desired.KubernetesVersion,
         KubeadmApiVersion = desired.KubeadmApiVersion,
         ImageTag = desired.ImageTag,
+        ImageDigest = desired.ImageDigest,
         ExtraArgs = desired.ExtraArgs,
         Members =
         [
@@ -64,6 +65,9 @@ internal static class TopologyChanges
         InitialClusterToken = refreshed.InitialClusterToken,
         IsTokenGenerated = refreshed.IsTokenGenerated,
         ImageRepository = refreshed.ImageRepository,
+        ImageName = refreshed.ImageName,
+        OmittedArgs = refreshed.OmittedArgs,
+        Patches = refreshed.Patches,
         KeyAlgorithm = refreshed.KeyAlgorithm,
         CertificateValidity = refreshed.CertificateValidity,
         CaCertificateValidity = refreshed.CaCertificateValidity,

@@ -6,6 +6,7 @@ internal static class TopologyFileFields
     public static readonly string[] Topology =
     [
         "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
+        "image", "omitArgs", "patches", "cisHardening", "managedBy", "unmanaged",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
         "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "serverCertSANs", "peerCertSANs",
         "caKeyHost", "kubelet", "throughSsh",
@@ -16,7 +17,7 @@ internal static class TopologyFileFields
     public static readonly string[] Member =
     [
         "name", "address", "dnsName", "ssh", "clientPort", "peerPort", "metricsPort", "serverCertSANs", "peerCertSANs", "extraArgs",
-        "extraEnvs", "kubelet",
+        "extraEnvs", "kubelet", "omitArgs", "patches",
     ];
 
     public static readonly string[] BackupSchedule = ["interval", "keepLast"];

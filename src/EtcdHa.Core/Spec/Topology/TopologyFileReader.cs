@@ -16,7 +16,7 @@ internal static class TopologyFileReader
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = map.RequiredText("kubernetesVersion") };
         string? token = map.Text("initialClusterToken");
-        return defaults with
+        EtcdTopology topology = defaults with
         {
             Name = map.Text("name"),
             KubeadmApiVersion = map.Text("kubeadmApiVersion"),
@@ -41,13 +41,29 @@ internal static class TopologyFileReader
             PeerCertSans = map.Texts("peerCertSANs") ?? [],
             ExtraArgs = [.. Arguments(map)],
             ExtraEnvs = [.. Variables(map)],
+            OmittedArgs = map.Texts("omitArgs") ?? [],
+            Patches = [.. PatchFields.Read(map)],
+            CisHardening = map.Boolean("cisHardening") ?? false,
+            ManagedBy = Choice<EtcdManager>(map, "managedBy") ?? EtcdManager.EtcdHa,
+            Unmanaged = (map.Items("unmanaged") ?? []).Aggregate(EtcdUnmanagedFiles.None, (all, item) => all | Unmanaged(map, item)),
             Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),
             ControlPlane = map.Items("controlPlane")?.Select(node => SshTarget(map, node, "control plane host")).ToArray(),
             ControlPlaneCertificatesDirectory = map.Text("controlPlaneCertificatesDir") ?? defaults.ControlPlaneCertificatesDirectory,
             BackupSchedule = BackupSchedule(map.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule)),
             Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
         };
+        return map.Text("image") is not { } image ? topology
+            : (topology.ImageRepository ?? topology.ImageTag) is null ? EtcdImage.With(topology, image)
+            : throw map.Error(
+                map.Find("image")!, EtcdError.TopologyFileValueInvalid, "image", image, "either image, or imageRepository and imageTag");
     }
+
+    private static EtcdUnmanagedFiles Unmanaged(YamlMapReader map, YamlTree item) => map.TextOf(item, "an item of unmanaged") switch
+    {
+        nameof(EtcdUnmanagedFiles.Kubelet) => EtcdUnmanagedFiles.Kubelet,
+        nameof(EtcdUnmanagedFiles.KubeadmConfig) => EtcdUnmanagedFiles.KubeadmConfig,
+        var other => throw map.Error(item, EtcdError.TopologyFileValueInvalid, "unmanaged", other, "Kubelet or KubeadmConfig"),
+    };
 
     private static EtcdMember Member(YamlMapReader map) => new(map.RequiredText("name"), map.RequiredText("address"))
     {
@@ -60,6 +76,8 @@ internal static class TopologyFileReader
         ExtraArgs = [.. Arguments(map)],
         ExtraEnvs = [.. Variables(map)],
         Kubelet = KubeletFields.Read(map),
+        OmittedArgs = map.Texts("omitArgs") ?? [],
+        Patches = [.. PatchFields.Read(map)],
         SshTarget = SshTarget(map),
     };
 

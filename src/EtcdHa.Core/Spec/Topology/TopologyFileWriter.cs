@@ -24,8 +24,8 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "name", topology.Name);
         _yaml.Text(0, "kubernetesVersion", topology.KubernetesVersion);
         _yaml.Text(0, "kubeadmApiVersion", KubeadmApiVersions.NonDefault(topology));
-        _yaml.Text(0, "imageRepository", topology.ImageRepository);
-        _yaml.Text(0, "imageTag", topology.ImageTag);
+        _yaml.Text(0, "managedBy", topology.ManagedBy.Unless(defaults.ManagedBy)?.ToString());
+        Image(topology);
         _yaml.Text(0, "dataDir", topology.DataDirectory.Unless(defaults.DataDirectory));
         _yaml.Text(0, "certificatesDir", topology.CertificatesDirectory.Unless(defaults.CertificatesDirectory));
         _yaml.Number(0, "clientPort", topology.ClientPort.Unless(defaults.ClientPort));
@@ -43,9 +43,12 @@ internal sealed class TopologyFileWriter
         _yaml.Text(0, "clusterId", topology.ClusterId);
         _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
         _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
+        _yaml.Flag(0, "cisHardening", topology.CisHardening ? true : null);
+        Texts(0, "unmanaged", topology.Unmanaged.Unless(EtcdUnmanagedFiles.None)?.ToString().Split(", "));
         KubeletFields.Write(_yaml, 0, topology.Kubelet);
         Sans(0, topology.ServerCertSans, topology.PeerCertSans);
         EnvironmentFields.Write(_yaml, 0, topology.ExtraArgs, topology.ExtraEnvs);
+        ManifestChanges(0, topology.OmittedArgs, topology.Patches);
         if (topology.Ssh != new EtcdSshSettings())
         {
             _yaml.Line(0, "ssh:");
@@ -84,7 +87,26 @@ internal sealed class TopologyFileWriter
         _yaml.Number(2, "metricsPort", member.MetricsPort);
         Sans(2, member.ServerCertSans, member.PeerCertSans);
         EnvironmentFields.Write(_yaml, 2, member.ExtraArgs, member.ExtraEnvs);
+        ManifestChanges(2, member.OmittedArgs, member.Patches);
         KubeletFields.Write(_yaml, 2, member.Kubelet);
+    }
+
+    private void Image(EtcdTopology topology)
+    {
+        if ((topology.ImageName ?? topology.ImageDigest) is not null)
+        {
+            _yaml.Text(0, "image", EtcdImage.For(topology));
+            return;
+        }
+
+        _yaml.Text(0, "imageRepository", topology.ImageRepository);
+        _yaml.Text(0, "imageTag", topology.ImageTag);
+    }
+
+    private void ManifestChanges(int column, IReadOnlyList<string> omitted, IReadOnlyList<EtcdPatch> patches)
+    {
+        Texts(column, "omitArgs", omitted.Count == 0 ? null : omitted);
+        PatchFields.Write(_yaml, column, patches);
     }
 
     private void Sans(int column, IReadOnlyList<string> server, IReadOnlyList<string> peer)

@@ -99,7 +99,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     // Run the safety checks on the etcd hosts before any file is copied to the control plane. Only the etcd hosts can show whether the CA
     // in the staging folder is still the CA that the cluster uses.
     private protected override Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => cluster.Topology.ClusterId is null
+        => cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa }
             ? Task.CompletedTask
             : cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
 

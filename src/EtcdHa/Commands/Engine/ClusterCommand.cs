@@ -37,7 +37,7 @@ public abstract class ClusterCommand : SshCommand
                 await using var work = new ClusterWork(
                     topology, chosen, staging, ThrottleLimit, Activity, pipeline, connector, Targets);
                 await GuardAsync(work, cancellationToken);
-                await work.FinishAsync(RunAsync(work, cancellationToken));
+                await work.FinishAsync(RunAsync(work, cancellationToken), cancellationToken);
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && clusters.Length > 1)
             {

@@ -107,15 +107,16 @@ internal sealed class ClusterWork(
     /// <summary>
     /// Waits for the given task. If the task fails or is cancelled with Ctrl+C, the cmdlet is marked as failed in the hosts' journals.
     /// </summary>
-    public async Task FinishAsync(Task work)
+    public async Task FinishAsync(Task work, CancellationToken cancellationToken)
     {
         try
         {
             await work;
         }
-        catch
+        catch (Exception e)
         {
             Hosts.Fail();
+            await AdviseAsync(e, topology, cancellationToken);
             throw;
         }
     }
@@ -218,7 +219,7 @@ internal sealed class ClusterWork(
     // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
     private async Task AdviseAsync(Exception error, EtcdTopology current, CancellationToken cancellationToken)
     {
-        if (error is EtcdHaException own && ErrorAdvice.Applies(own))
+        if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
             ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).ReadAsync(current, stagingPath, cancellationToken));
         }

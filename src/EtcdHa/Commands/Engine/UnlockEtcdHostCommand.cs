@@ -24,7 +24,8 @@ public sealed class UnlockEtcdHostCommand : HostCommand
 {
     private protected override string Activity => "Breaking locks";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.Auxiliary, members) { WorksOnReadOnlyCluster = true };
     private protected override string Effect => "Break the lock that another EtcdHa command holds on the host";
 
     private protected override async Task RunAsync(

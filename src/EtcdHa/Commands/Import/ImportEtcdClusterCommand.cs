@@ -21,19 +21,20 @@ namespace EtcdHa.Commands;
 /// <para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to
 /// the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same
 /// SSH user, port and settings as the host that you specified.</para>
-/// <para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a
-/// topology that contains each host's settings, and pass the topology instead of a single host.</para>
+/// <para>If etcd does not answer, for example because its certificates have expired, the cmdlet reads the member list from the host's
+/// database and warns. If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need
+/// different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</para>
 /// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form,
 /// such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</para>
-/// <para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change
-/// them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run
-/// Install-EtcdCluster -WhatIf.</para>
+/// <para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources
+/// and the security context become patches. If someone else has configured the kubelet, the topology lists its files as unmanaged. The
+/// cmdlet lists any remaining differences in a warning. To see them again later, run Compare-EtcdCluster.</para>
 /// <para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys
 /// are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA
 /// key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</para>
-/// <para>The cmdlet refuses to import stacked etcd (etcd that kubeadm runs on the control plane nodes), because kubeadm itself upgrades
-/// stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS,
-/// or if a member has never started.</para>
+/// <para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service are imported read-only.
+/// You can then check the status and the certificates, take backups, compare the data and defragment online. Other cmdlets refuse to run.
+/// The cmdlet refuses a cluster that does not use TLS.</para>
 /// <para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example,
 /// after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</para>
 /// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments
@@ -209,10 +210,15 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
             ImportedStaging.Write(topology, _staging, certificates);
             topology = topology with { Path = new StagingFolder(_staging).TopologyPath };
-            await using var work = new ClusterWork(
-                topology, topology.Members, _staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
-            WarnOfDifferences(pipeline, await new ClusterComparer(work.Context) { SkipsMembers = true }
-                .CompareAsync(work.Request(new()), cancellationToken));
+            if (topology.ManagedBy == EtcdManager.EtcdHa)
+            {
+                EtcdMember[] inspected = [.. topology.Members.Where(m => certificates.MemberCertificates.ContainsKey(m.Name))];
+                await using var work = new ClusterWork(
+                    topology, inspected, _staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
+                WarnOfDifferences(pipeline, await new ClusterComparer(work.Context) { SkipsMembers = true }
+                    .CompareAsync(work.Request(new()), cancellationToken));
+            }
+
             pipeline.WriteObject(topology);
         }
         finally

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Staging;
@@ -60,7 +61,8 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     private protected override string Activity => "Comparing the hosts with the topology";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
+    private protected override void Check(EtcdTopology topology)
+        => StagedTopology.RequireToken(ReadOnlyRule.Refusal(topology) is { } refusal ? throw refusal : topology);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -120,7 +120,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
                 await using var cluster = new ClusterWork(
                     StagedTopology.Resolve(plan.Topology, plan.StagingPath), members, plan.StagingPath, ThrottleLimit, "Running the plan",
                     pipeline, connector, targets);
-                await cluster.FinishAsync(RunAsync(plan, cluster, cancellationToken));
+                await cluster.FinishAsync(RunAsync(plan, cluster, cancellationToken), cancellationToken);
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && _plans.Count > 1)
             {

@@ -2,9 +2,11 @@ using System.Collections;
 using System.Security.Cryptography;
 using EtcdHa.Completion;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Errors;
+using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -82,6 +84,27 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the etcd image tag that kubeadm uses for the Kubernetes version")]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? ImageTag { get; set; }
+
+    /// <summary>
+    /// The full reference of the etcd image, as repository/name:tag with an optional @sha256:digest. It overrides -ImageRepository and
+    /// -ImageTag.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "REPOSITORY/etcd:TAG")]
+    public string? Image { get; set; }
+
+    /// <summary>
+    /// A folder with patches for the etcd manifest, as for kubeadm's --patches option. The files are named etcd[suffix][+type].yaml or
+    /// .json, where the type is strategic (the default), merge or json. The patches are copied into the topology.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "no patches")]
+    public string? PatchesDirectory { get; set; }
+
+    /// <summary>
+    /// Meets the etcd checks of the CIS Kubernetes Benchmark. The certificates get the mode 0600, and the data directory belongs to the
+    /// system user etcd, which is created if necessary.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter CisHardening { get; set; }
 
     /// <summary>The etcd data directory on the hosts.</summary>
     [Parameter, Alias("DataDir"), ValidateNotNullOrEmpty]
@@ -320,7 +343,10 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     {
         this.Require(_members, () =>
         {
-            ValidatedTopology validated = TopologyRules.Validate(Topology());
+            ValidatedTopology validated = TopologyRules.Validate(Image is null ? Topology() : EtcdImage.With(Topology(), Image));
+
+            // Writing the manifests shows whether the patches can be applied.
+            validated.Topology.Members.ToList().ForEach(member => EtcdManifest.Write(validated.Topology, member));
             foreach (string warning in validated.Warnings)
             {
                 WriteWarning(warning);
@@ -333,6 +359,21 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
             WriteObject(validated.Topology);
         });
+    }
+
+    private EtcdPatch[] ReadPatches(string directory)
+    {
+        string path = FilePaths.Existing(this, directory, literal: true)[0];
+        try
+        {
+            return PatchFields.FromFiles(Directory.GetFiles(path), File.ReadAllText).ToArray() is [_, ..] patches ? patches
+                : throw new EtcdTopologyException(
+                    EtcdError.PatchInvalid, path, "the folder has no file such as etcd.yaml or etcd+json.yaml");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdTopologyException(e, EtcdError.PatchInvalid, path, e.Message.TrimEnd('.'));
+        }
     }
 
     private EtcdTopology Topology()
@@ -373,6 +414,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             HealthCheckTimeout = HealthCheckTimeout,
             ExtraArgs = ExtraArg,
             ExtraEnvs = ExtraEnv,
+            Patches = PatchesDirectory is null ? [] : ReadPatches(PatchesDirectory),
+            CisHardening = CisHardening,
             ServerCertSans = ServerCertSan,
             PeerCertSans = PeerCertSan,
             InitialClusterToken = isGenerated ? Core.Spec.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes)

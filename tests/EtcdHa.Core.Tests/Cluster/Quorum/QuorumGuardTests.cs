@@ -101,7 +101,7 @@ public sealed class QuorumGuardTests
         cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + desired.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
         var observer = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.Site(cluster.Topology));
-        IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, desired);
+        IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, desired, new(default));
         HostState state = await session.ObserveAsync(steps, Token);
 
         await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, observer), Token);

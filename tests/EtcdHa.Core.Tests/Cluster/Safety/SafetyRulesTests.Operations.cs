@@ -186,7 +186,7 @@ public sealed partial class SafetyRulesTests
 
         AssertRefuses(SafetyRules.Refusal, node, "KubeletBelongsToCluster", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster]);
         AssertRefuses(SafetyRules.Refusal, With(Healthy(), Unmounted(host)), NotMounted, [RotateCa, Install, Upgrade, ChangeMember]);
-        AssertRefuses(SafetyRules.Refusal, forced, "ForceNewClusterSet", [RotateCa]);
+        AssertRefuses(SafetyRules.Refusal, forced, "ForceNewClusterSet", [RotateCa, Upgrade]);
         AssertRefuses(
             SafetyRules.Refusal, elsewhere, "DataDirectoryMismatch", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster, ScheduleBackups]);
         Assert.Null(Refusal(node, Install, 0, 1));

@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Spec.Topology;
 using FsCheck;
@@ -86,10 +88,6 @@ public sealed class KubeadmConfigImportTests
     public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
 
     [Theory]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379")]
     [InlineData("value: new", "value: existing")]
     [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1")]
@@ -188,14 +186,29 @@ public sealed class KubeadmConfigImportTests
         Assert.Contains(read.Warnings, w => w.Contains("website#31287", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_loopback_listener_besides_is_a_warning()
+    [Theory]
+    [InlineData("listen-peer-urls", "https://0.0.0.0:2380")]
+    [InlineData("listen-client-urls", "https://0.0.0.0:2379")]
+    [InlineData("listen-client-urls", "https://10.0.0.6:2379,http://127.0.0.1:2379")]
+    [InlineData("listen-client-urls", "https://localhost:2379,https://10.0.0.6:2379")]
+    [InlineData("advertise-client-urls", "https://10.0.0.6:2379,https://etcd.example.com:2379")]
+    public void F03_Other_URLs_become_extra_arguments(string flag, string urls)
     {
-        string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
-            .Replace("value: https://10.0.0.6:2379", "value: https://10.0.0.6:2379,https://127.0.0.1:2379", StringComparison.Ordinal)
-            .Replace("name: advertise-client-urls\n          value: https://10.0.0.6:2379,https://127.0.0.1:2379", "name: advertise-client-urls\n          value: https://10.0.0.6:2379", StringComparison.Ordinal);
+        string text = Regex.Replace(Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), $"(?<=name: {flag}\n +value: ).*", urls);
 
-        Assert.Contains(Read(text).Warnings, w => w.Contains("also includes https://127.0.0.1:2379.", StringComparison.Ordinal));
+        EtcdTopology topology = Read(text).Topology;
+
+        Assert.Contains($"    - --{flag}={urls}\n", EtcdManifest.Write(topology, topology.Members[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void B17_An_empty_entry_of_initial_cluster_is_skipped_and_a_blank_is_named()
+    {
+        string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
+
+        Assert.Equal(3, Read(text.Replace("10.0.0.8:2380", "10.0.0.8:2380,", StringComparison.Ordinal)).Topology.Members.Count);
+        Assert.Contains(
+            "blank", Refused("KubeadmConfigValueUnsupported", text.Replace(",infra1", ", infra1", StringComparison.Ordinal)).RecommendedAction, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -237,7 +250,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("infra1=https://10.0.0.7:2380", "infra1=https://etcd1.example.com:2380", "KubeadmConfigMemberAddressUnknown")]
     [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigValueUnsupported")]
     [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigValueUnsupported")]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigValueUnsupported")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "ExtraArgConflict")]
     [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigValueUnsupported")]
     [InlineData("    name: infra0\nlocal", "    name: infra9\nlocal", "KubeadmConfigMemberNotInCluster")]
     [InlineData("kubernetesVersion: v1.36.3\n", "", "KubeadmConfigVersionMissing")]

@@ -44,7 +44,7 @@ public sealed class CertificateReviewTests
     public void Names_of_the_topology_that_are_missing_are_told()
     {
         EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
-        Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: DNS infra9, IP 10.0.0.15"), Assert.Single(row.Findings));
+        Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: IP 10.0.0.15"), Assert.Single(row.Findings));
     }
 
     [Fact]

@@ -65,8 +65,7 @@ public sealed class FlagOrderTests
 
     [Theory]
     [InlineData("--log-level=warn\n    - --log-level=debug", "--log-level=debug\n    - --log-level=warn")]
-    [InlineData("    - --log-level=warn\n", "")]
-    [InlineData("    - --log-level=warn\n", "    - --log-level=warn\n    - --log-level=warn\n")]
+    [InlineData("    - --log-level=debug\n", "")]
     [InlineData("--snapshot-count=10000", "--snapshot-count=5")]
     [InlineData("    - --snapshot-count=10000\n", "    - --snapshot-count=10000\n    - --enable-pprof\n")]
     [InlineData("hostNetwork: true", "hostNetwork: false")]
@@ -79,11 +78,11 @@ public sealed class FlagOrderTests
     }
 
     [Fact]
-    public void Removing_a_comment_keeps_the_order_so_that_etcd_does_not_restart()
+    public void A_comment_is_kept()
     {
-        string found = Reordered(Desired, 1);
+        string found = "# edited\n" + Reordered(Desired, 1);
 
-        Assert.Equal(found, BootstrapFlags.Keep(Topology, Desired, "# edited\n" + found));
+        Assert.Equal(found, BootstrapFlags.Keep(Topology, Desired, found));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class ManifestDifferenceTests
 
         Assert.Equal(
             [new("--name", "infra0", "web"), new("--quota-backend-bytes", null, "1"), new("--snapshot-count", "10000", null)],
-            ManifestDifference.Between(Wanted, found)!);
+            Between(found));
     }
 
     [Theory]
@@ -37,13 +37,13 @@ public sealed class ManifestDifferenceTests
     [Fact]
     public void Another_image_is_named()
     {
-        ManifestDifference image = Assert.Single(ManifestDifference.Between(Wanted, Wanted.Replace("registry.k8s.io/etcd:", "registry.example/etcd:", StringComparison.Ordinal))!);
+        ManifestDifference image = Assert.Single(Between(Wanted.Replace("registry.k8s.io/etcd:", "registry.example/etcd:", StringComparison.Ordinal)));
         Assert.Equal("image", image.Name);
         Assert.StartsWith("registry.example/etcd:", image.Actual, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void What_differs_in_form_alone_is_no_difference_of_flags() => Assert.Empty(ManifestDifference.Between(Wanted, "# a comment\n" + Wanted)!);
+    public void What_differs_in_form_alone_is_no_difference_of_flags() => Assert.Empty(Between("# a comment\n" + Wanted));
 
     [Theory]
     [InlineData("")]
@@ -51,9 +51,11 @@ public sealed class ManifestDifferenceTests
     [InlineData("spec: 1\n")]
     [InlineData("spec:\n  containers: []\n")]
     [InlineData("spec:\n  containers:\n  - image: x\n")]
-    public void What_is_no_manifest_is_told_apart(string found) => Assert.Null(ManifestDifference.Between(Wanted, found));
+    public void What_is_no_manifest_is_told_apart(string found) => Assert.Null(EtcdPod.Parse(found));
 
     [Fact]
     public void A_flag_that_stands_twice_counts_with_both_values() => Assert.Equal(
         [new("--a", "1 and 2", "1"), new("--b", "true", null)], ManifestDifference.OfFlags(["etcd", "--a=1", "--a=2", "-b"], ["/usr/bin/etcd", "--a=1"]));
+
+    private static IReadOnlyList<ManifestDifference> Between(string found) => ManifestDifference.Between(EtcdPod.Parse(Wanted)!, EtcdPod.Parse(found)!);
 }

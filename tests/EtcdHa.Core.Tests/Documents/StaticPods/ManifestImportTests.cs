@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Documents.StaticPods;
 public sealed class ManifestImportTests
 {
     /// <summary>Manifests of kubeadm's own defaults: an etcd beside its API server, which also listens on loopback and names no state.</summary>
-    private static readonly string[] OnlyInStackedOnes = ["--initial-cluster-state", "--listen-client-urls"];
+    private static readonly string[] OnlyInStackedOnes = ["--initial-cluster-state"];
 
     // One is called by a name that is not in its initial-cluster: no etcd runs with it.
     private static readonly string[] All =
@@ -43,7 +43,7 @@ public sealed class ManifestImportTests
 
         EtcdTopology topology = ManifestImport.Read([member], new()).Topology;
 
-        Assert.Equal(OnlyInStackedOnes, ManifestDifference.Between(Written(topology, member), member.Manifest)!.Select(d => d.Name));
+        Assert.Equal(OnlyInStackedOnes, ManifestDifference.Between(EtcdPod.Parse(Written(topology, member))!, EtcdPod.Parse(member.Manifest)!).Select(d => d.Name));
         Assert.Equal(Sorted(member.Manifest), Sorted(Written(topology, member)));
     }
 
@@ -98,11 +98,8 @@ public sealed class ManifestImportTests
     [Theory]
     [InlineData(" --name=infra0\n", " --name\n    - infra0\n")]
     [InlineData(" --name=infra0\n", " -name=infra0\n")]
-    [InlineData("        memory: 100Mi\n", "        memory: 2Gi\n")]
-    [InlineData("    component: etcd\n", "    component: etcd\n    team: storage\n")]
     [InlineData("initial-cluster-state=new", "initial-cluster-state=existing")]
     [InlineData(",infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380", "")]
-    [InlineData("--listen-client-urls=https://10.0.0.6:2379", "--listen-client-urls=https://0.0.0.0:2379")]
     public void A_manifest_in_another_hand_gives_the_same_topology(string theirs, string other)
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
@@ -119,9 +116,9 @@ public sealed class ManifestImportTests
     public void Variables_in_the_place_of_flags_are_flags_and_the_others_stay()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
-        string manifest = members[0].Manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
+        static string Changed(string manifest) => manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
             "    image: ", "    env:\n    - name: ETCD_DATA_DIR\n      value: /srv/etcd\n    - name: ETCD_LOG_LEVEL\n      value: debug\n    image: ", StringComparison.Ordinal);
-        members = [.. members.Select(m => m with { Manifest = manifest, Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
+        members = [.. members.Select(m => m with { Manifest = Changed(m.Manifest), Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
 
         EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
 
@@ -135,7 +132,7 @@ public sealed class ManifestImportTests
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
         string manifest = Regex.Replace(members[0].Manifest, "(    - --.*\n)+", "    - --config-file=/etc/etcd/etcd.conf.yaml\n");
-        EtcdCommandLine settings = EtcdCommandLine.Read(["--config-file=/etc/etcd/etcd.conf.yaml"], [], ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380"]);
+        EtcdCommandLine settings = EtcdCommandLine.Read(["--config-file=/etc/etcd/etcd.conf.yaml"], [], ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380", "listen-client-urls: https://10.0.0.6:2379"]);
 
         ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
 

@@ -80,24 +80,36 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task What_is_none_of_ours_is_refused_with_the_reason()
+    public async Task F19_Stacked_etcd_and_a_service_are_imported_read_only()
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        async Task<EtcdHaException> RefusedAsync(string id, params EtcdClusterMember[] more)
-        {
-            EtcdHaException refusal = await Assert.ThrowsAnyAsync<EtcdHaException>(() => ImportAsync(cluster, list: new([.. Listed(cluster), .. more])));
-            Assert.Equal(id, refusal.ErrorId);
-            return refusal;
-        }
+        async Task<EtcdManager?> ManagerAsync() => (await ImportAsync(cluster))?.Topology.ManagedBy;
 
         cluster.Host.Write(ApiServer, "    - --etcd-servers=https://127.0.0.1:2379\n");
-        Assert.Contains("https://127.0.0.1:2379", (await RefusedAsync("EtcdStacked")).Message, StringComparison.Ordinal);
+        Assert.Equal(EtcdManager.Kubeadm, await ManagerAsync());
         cluster.Host.Write(ApiServer, "    - --etcd-servers=https://10.0.0.6:2379,https://10.0.0.7:2379\n");
-        Assert.NotNull(await ImportAsync(cluster));
+        Assert.Equal(EtcdManager.EtcdHa, await ManagerAsync());
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        Assert.Equal(EtcdManager.Systemd, await ManagerAsync());
+    }
 
+    [Fact]
+    public async Task A_member_that_never_started_causes_a_warning()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
         EtcdClusterMember added = new("8e9e05c52164694d", "", ["https://10.0.0.7:2380"], [], IsLearner: false);
-        Assert.Contains("8e9e05c52164694d (https://10.0.0.7:2380)", (await RefusedAsync("MemberJoinIncomplete", added)).Message, StringComparison.Ordinal);
-        await RefusedAsync("MemberJoinIncomplete", added with { Name = "infra1", IsLearner = true });
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, list: new([.. Listed(cluster), added])));
+
+        Assert.Single(found.Topology.Members);
+        Assert.Contains(found.Warnings, warning => warning.Contains(added.Id, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_host_without_TLS_certificates_or_etcd_is_refused_with_the_reason()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        async Task RefusedAsync(string id) => Assert.Equal(id, (await Assert.ThrowsAnyAsync<EtcdHaException>(() => ImportAsync(cluster))).ErrorId);
 
         cluster.StartEtcd("infra0", "--listen-client-urls=http://10.0.0.6:2379");
         await RefusedAsync("EtcdTlsDisabled");
@@ -105,7 +117,6 @@ public sealed class ClusterImporterTests
         TestHost.Run("rm", "-r", cluster.Host["/etc/kubernetes/pki"]);
         await RefusedAsync("HostClientCertificateNotFound");
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
-        Assert.Contains("infra0 (process ", (await RefusedAsync("EtcdNotStaticPod")).Message, StringComparison.Ordinal);
         cluster.StopEtcd("infra0");
         await RefusedAsync("EtcdNotRunning");
     }
@@ -192,7 +203,7 @@ public sealed class ClusterImporterTests
 
         public Task<EtcdEndpointHealth> CheckAsync(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
-            => Task.FromResult(new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef" });
+            => Task.FromResult(new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef", Version = "3.6.8" });
 
         public Task MoveLeaderAsync(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)

@@ -166,7 +166,7 @@ public sealed class ClusterPlannerTests
         var target = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
         var tools = new StepTools(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2), Now = now };
         await KubeletInstaller.InstallAsync(session, target, new KubeletOptions(), tools, token);
-        await MemberFilesCopier.CopyAsync(session, target, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
+        await MemberFilesCopier.CopyAsync(session, target, MemberSteps.MemberFiles(topology, target.Member, PlannedFile.Of(pki), config, new(default)), false, tools, token);
         ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Member, false);
         await StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, token);
         Assert.Equal(EtcdManifest.Write(topology, cluster.Member), cluster.Host.Read(MemberSteps.ManifestPath));

@@ -128,7 +128,7 @@ public sealed class MemberFilesTests
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, now: Make.Now.AddDays(1));
 
         Wording.Approve(Finding("etcd/peer.crt"));
-        Assert.Contains("SAN missing: DNS infra0, IP 10.0.0.6", Finding("etcd/server.crt"));
+        Assert.Contains("SAN missing: IP 10.0.0.6", Finding("etcd/server.crt"));
         Assert.Contains("unexpected SAN: DNS infra1, IP 10.0.0.7", Finding("etcd/server.crt"));
         Wording.Approve(Assert.Single(Finding("apiserver-etcd-client.crt")), @"(?<=2026-11-23 06:)\d\d:\d\d");
 
@@ -218,7 +218,7 @@ public sealed class MemberFilesTests
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
         host.Write("~/kubeadmcfg.yaml", "other", owner: "1000:1000");
-        TestHost.Run("chmod", "700", host["/etc/kubernetes/pki/etcd"]);
+        TestHost.Run("chmod", "777", host["/etc/kubernetes/pki/etcd"]);
 
         EtcdFileCheck[] rows = [.. (await CheckAsync(host)).Where(r => !r.Passed)];
 
@@ -316,7 +316,7 @@ public sealed class MemberFilesTests
             f => new StagedKey(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(), CertificateKey.FromPem(f.Content.Span))));
 
     private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceCa = false) => MemberFilesCopier.CopyAsync(
-        host.Session, TestHost.Site(Cluster), MemberSteps.MemberFiles(Cluster, Staged, Config), replaceCa, new StepTools(OperationLog.Silent),
+        host.Session, TestHost.Site(Cluster), MemberSteps.MemberFiles(Cluster, Cluster.Members[0], PlannedFile.Of(Staged), Config, new(default)), replaceCa, new StepTools(OperationLog.Silent),
         TestContext.Current.CancellationToken);
 
     private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)

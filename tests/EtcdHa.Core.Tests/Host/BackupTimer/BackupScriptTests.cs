@@ -45,6 +45,7 @@ public sealed class BackupScriptTests
         EtcdTopology topology = Samples.Page();
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
+        host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");
         host.Write("/run/writes", "");
         host.Install("date", $"if [ \"$1\" = +%s ]; then echo {Now}; else exec /usr/bin/date \"$@\"; fi");
         host.Write("/run/image/etcdctl", $"""

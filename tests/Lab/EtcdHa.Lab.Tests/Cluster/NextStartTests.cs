@@ -101,7 +101,8 @@ public sealed class NextStartTests : IDisposable
             """);
         string before = host.Fingerprint();
 
-        Assert.Equal(["EtcdStacked"], ErrorsOf(_session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"")));
+        Assert.Equal(["ClusterReadOnly"], ErrorsOf(_session.Run(
+            "$topology | Import-EtcdCluster -StagingPath \"$staging-imported\" | Install-EtcdCluster -StagingPath \"$staging-imported\"")));
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Uninstall-EtcdCluster -Confirm:$false"));
         host.Root("systemctl stop kubelet");

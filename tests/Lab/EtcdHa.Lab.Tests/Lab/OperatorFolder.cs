@@ -23,6 +23,8 @@ internal sealed class OperatorFolder : IDisposable
 
     public string Staging => Path + "/etcd-staging";
 
+    public string ImportWarnings { get; private set; } = "";
+
     private string Prologue => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
 
     /// <summary>Builds a cluster with Install-EtcdCluster.</summary>
@@ -54,6 +56,21 @@ internal sealed class OperatorFolder : IDisposable
             New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm {keyAlgorithm} -SshUser ubuntu `
                 -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}' | Export-EtcdTopology ./etcd.yaml
             """);
+        return folder;
+    }
+
+    /// <summary>Imports the cluster on the lab's first host under the name <c>prod</c>.</summary>
+    /// <param name="path">A folder that does not exist yet.</param>
+    /// <param name="options">More parameters of Import-EtcdCluster.</param>
+    public static OperatorFolder Import(string path, string options = "-IncludeCaKey")
+    {
+        Directory.CreateDirectory(path);
+        var folder = new OperatorFolder(path);
+        folder.ImportWarnings = string.Join('\n', folder.Succeed($"""
+            $first = New-EtcdSshTarget ubuntu@{LabEnvironment.Hosts()[0].Address} -ConnectTimeout 5 `
+                -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}'
+            Import-EtcdCluster $first -Name prod {options} | Export-EtcdTopology ./etcd.yaml
+            """).Warnings);
         return folder;
     }
 

@@ -1,0 +1,117 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>
+/// An etcd manifest in a form that can be compared with another one. The form ignores whatever does not affect etcd: the YAML formatting,
+/// how and in which order the flags are passed, and where in the container the host's directories are mounted.
+/// </summary>
+internal sealed class EtcdPod
+{
+    private static readonly string[] OptionalSections = ["annotations", "env", "resources", "securityContext"];
+
+    private readonly JsonObject _root;
+    private readonly ObservedPod _observed;
+
+    private EtcdPod(JsonObject root, ObservedPod observed)
+    {
+        (_root, _observed) = (root, observed);
+        IEnumerable<EtcdNameValue> variables = observed.Environment
+            .Where(v => v.FieldPath is null && v.Value.Length > 0 && ArgumentRules.FlagOf(v.Name) is not null)
+            .Select(v => new EtcdNameValue(ArgumentRules.FlagOf(v.Name)!, v.Value));
+        Settings = variables.Concat(observed.Flags).GroupBy(flag => flag.Name).ToDictionary(same => same.Key, same => same.Last().Value);
+    }
+
+    /// <summary>etcd's settings from the flags and the ETCD_* variables. Paths refer to the host's file system.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; }
+
+    public string Image => _observed.Image ?? "";
+
+    /// <summary>The user that etcd runs as. The container's security context overrides the pod's.</summary>
+    public UnixUser User => new(SecurityId("runAsUser"), SecurityId("runAsGroup"));
+
+    /// <summary>Whether the container starts etcd itself, and not through a shell or another program.</summary>
+    public bool StartsEtcdDirectly => new PodFlags(ContainerOf(_root)).StartsEtcdDirectly;
+
+    /// <summary>Parses a manifest. Returns null if the text is not a pod with a command.</summary>
+    public static EtcdPod? Parse(string? manifest)
+        => manifest is not null && ObservedPod.Read(manifest) is { } observed ? new(JsonOf(manifest), observed) : null;
+
+    public static JsonObject JsonOf(string manifest) => YamlJson.Read(YamlTree.Parse(manifest))!.AsObject();
+
+    public static JsonObject ContainerOf(JsonObject pod) => pod["spec"]!["containers"]![0]!.AsObject();
+
+    /// <summary>Returns the pod without etcd's settings and image. Each call returns a new copy.</summary>
+    public JsonObject Outline()
+    {
+        JsonObject pod = _root.DeepClone().AsObject();
+        JsonObject container = ContainerOf(pod);
+        MountAtHostPaths(container);
+        Array.ForEach(["command", "args", "image"], field => container.Remove(field));
+        if (container["env"] is JsonArray variables)
+        {
+            variables.Where(IsSetting).ToList().ForEach(variable => variables.Remove(variable));
+        }
+
+        var metadata = pod["metadata"] as JsonObject;
+        pod.Remove("status");
+        metadata?.Remove("creationTimestamp");
+        (metadata?["annotations"] as JsonObject)?.Remove(RestartedPod.Annotation);
+        foreach (JsonObject parent in new[] { metadata, pod["spec"], container }.OfType<JsonObject>())
+        {
+            parent.Where(f => f.Value is null || (OptionalSections.Contains(f.Key) && f.Value.ToJsonString() is "{}" or "[]")).ToList()
+                .ForEach(field => parent.Remove(field.Key));
+        }
+
+        return pod;
+
+        static bool IsSetting(JsonNode? variable)
+            => variable is JsonObject && ArgumentRules.FlagOf($"{variable["name"]}") is not null && $"{variable["value"]}".Length > 0;
+    }
+
+    /// <summary>Checks whether two pods run the same etcd in the same way.</summary>
+    /// <param name="isIgnored">Selects the flags that may differ.</param>
+    public bool IsEquivalentTo(EtcdPod other, Func<string, bool> isIgnored)
+        => StartsEtcdDirectly && other.StartsEtcdDirectly && EtcdImage.AreSame(Image, other.Image)
+            && FlagLines(isIgnored).SequenceEqual(other.FlagLines(isIgnored)) && HasOutlineOf(other);
+
+    public bool HasOutlineOf(EtcdPod other) => StrategicMergePatch.Between(Outline(), other.Outline()).Count == 0;
+
+    /// <summary>Returns the settings as sorted <c>--name=value</c> lines.</summary>
+    public IEnumerable<string> FlagLines(Func<string, bool> isIgnored) =>
+        from setting in Settings
+        where !isIgnored(setting.Key)
+        orderby setting.Key
+        let value = setting.Key == EtcdFlags.FeatureGates ? string.Join(',', setting.Value.Split(',').Order()) : setting.Value
+        select $"--{setting.Key}={value}";
+
+    private long SecurityId(string field) => new[] { ContainerOf(_root), _root["spec"]! }
+        .Select(owner => (owner["securityContext"] as JsonObject)?[field]?.ToString())
+        .Select(text => long.TryParse(text, CultureInfo.InvariantCulture, out long id) ? id : (long?)null)
+        .FirstOrDefault(id => id is not null) ?? 0;
+
+    // A topology has only host paths, so the volumes that etcd's flags refer to are mounted at their host paths.
+    private void MountAtHostPaths(JsonObject container)
+    {
+        string[] used = [.. new PodFlags(container).All.Select(flag => flag.Value)];
+        foreach (JsonObject mount in (container["volumeMounts"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            string path = PodVolumes.Normalize($"{mount["mountPath"]}");
+            if (_observed.Volumes.HostPath(path) is not { } host || !used.Any(value => SettingsRules.IsWithin(value, path)))
+            {
+                continue;
+            }
+
+            mount["mountPath"] = host;
+            foreach (JsonArray probe in container.Select(f => ((f.Value as JsonObject)?["exec"] as JsonObject)?["command"])
+                .OfType<JsonArray>())
+            {
+                probe.ToList().ForEach(word => word?.ReplaceWith($"{word}".Replace($"={path}/", $"={host}/", StringComparison.Ordinal)));
+            }
+        }
+    }
+}

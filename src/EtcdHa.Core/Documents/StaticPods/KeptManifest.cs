@@ -1,0 +1,196 @@
+using System.Text.Json.Nodes;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.StaticPods;
+
+/// <summary>Why a command writes a manifest although it was not asked to apply the topology.</summary>
+internal enum ManifestChange
+{
+    /// <summary>The image changes, and the flags get the names that the new etcd needs.</summary>
+    EtcdVersion,
+
+    /// <summary>In addition, the parts that differ between Kubernetes versions change, such as the probes.</summary>
+    KubernetesVersion,
+
+    /// <summary>The member is repaired, restored, renamed or moved, so its name, address or bootstrap flags change.</summary>
+    Identity,
+}
+
+/// <summary>A manifest from a host. A command edits only what it has to, and keeps the rest, including comments and drift.</summary>
+internal sealed record KeptManifest(string Text, ManifestChange Change)
+{
+    /// <summary>The member's address when the manifest was written; null if the address does not change.</summary>
+    public string? OldAddress { get; init; }
+
+    /// <summary>Returns the manifest with the change applied; null if the change is impossible or the result would not work.</summary>
+    public string? Edit(EtcdTopology topology, EtcdMember member)
+    {
+        if (EtcdPod.Parse(Text) is not { } found)
+        {
+            return null;
+        }
+
+        EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, member))!;
+        JsonObject pod = EtcdPod.JsonOf(Text);
+        var flags = new PodFlags(EtcdPod.ContainerOf(pod));
+        if (!TrySetVersion(pod, found, desired, topology, member) || (Change == ManifestChange.Identity && !flags.IsEditable))
+        {
+            return null;
+        }
+
+        if (Change == ManifestChange.Identity)
+        {
+            ReplaceAddress(pod, OldAddress ?? member.Address, member.Address);
+
+            // etcd exits if it has a discovery flag as well as --initial-cluster.
+            Array.ForEach(["force-new-cluster", "discovery", "discovery-srv", "discovery-srv-name"], flag => flags[flag] = null);
+            BootstrapFlags.Names.Append("name").ToList().ForEach(flag => flags[flag] = desired.Settings.GetValueOrDefault(flag));
+        }
+
+        string edited = Write(pod);
+        return Change != ManifestChange.Identity || CanReplace(EtcdPod.Parse(edited)!, desired) ? edited : null;
+    }
+
+    // A repair or a restore prepares the data and the certificates where the topology says. A flag that this etcd does not know, or a
+    // wrong listen address, may be the very reason why the member is down.
+    private static bool CanReplace(EtcdPod edited, EtcdPod desired)
+    {
+        string[] fixedFlags =
+            [.. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "data-dir", WalVolume.Flag, "initial-advertise-peer-urls"];
+        return fixedFlags.All(flag => edited.Settings.GetValueOrDefault(flag) == desired.Settings.GetValueOrDefault(flag))
+            && edited.Settings.Keys.Except(desired.Settings.Keys).All(IsKnown)
+            && Listens(EtcdUrls.ListenPeerFlag) && Listens(EtcdUrls.ListenClientFlag);
+
+        bool IsKnown(string flag)
+            => EtcdFlags.Find(flag) is { } span && (EtcdImage.VersionIn(desired.Image) is not { } v || span.Includes(v));
+
+        bool Listens(string flag) => EtcdUrls.Parse(desired.Settings.GetValueOrDefault(flag)).Where(url => !url.IsLocal)
+            .All(url => EtcdUrls.Parse(edited.Settings.GetValueOrDefault(flag))
+                .Any(own => own == url || (own.IsWildcard && own.Port == url.Port)));
+    }
+
+    private bool TrySetVersion(JsonObject pod, EtcdPod found, EtcdPod desired, EtcdTopology topology, EtcdMember member)
+    {
+        JsonObject container = EtcdPod.ContainerOf(pod);
+        container["image"] = EtcdImage.AreSame(found.Image, desired.Image) ? found.Image : desired.Image;
+        if (found.Image == desired.Image && Change != ManifestChange.KubernetesVersion)
+        {
+            return true;
+        }
+
+        EtcdPod origin = Origin(found, topology, member);
+        Merge(pod, origin.Outline(), desired.Outline());
+        var flags = new PodFlags(container);
+        if (!flags.IsEditable)
+        {
+            // etcd ignores unknown settings in a configuration file, but exits if a shell script passes an unknown flag.
+            EtcdNameValue[] given = [.. found.Settings.Select(setting => new EtcdNameValue(setting.Key, setting.Value))];
+            return Renamed(given, desired).SequenceEqual(given);
+        }
+
+        foreach (string flag in origin.Settings.Keys.Union(desired.Settings.Keys))
+        {
+            (string? was, string? now) = (origin.Settings.GetValueOrDefault(flag), desired.Settings.GetValueOrDefault(flag));
+            flags[flag] = was != now && flags[flag] == was ? now : flags[flag];
+        }
+
+        EtcdNameValue[] before = [.. flags.All];
+        EtcdNameValue[] after = Renamed(before, desired);
+        before.Except(after).ToList().ForEach(flag => flags[flag.Name] = null);
+        after.Except(before).ToList().ForEach(flag => flags[flag.Name] = flag.Value);
+        return true;
+    }
+
+    private static EtcdNameValue[] Renamed(EtcdNameValue[] flags, EtcdPod desired)
+        => EtcdImage.VersionIn(desired.Image) is { } etcd ? EtcdFlagNaming.Rename(flags, etcd) : flags;
+
+    // Returns the generated manifest that the found one most likely started as. The topology cannot say, because an interrupted upgrade has
+    // already recorded the new versions in it.
+    private EtcdPod Origin(EtcdPod found, EtcdTopology topology, EtcdMember member)
+    {
+        EtcdPodSpec spec = EtcdManifest.SpecOf(topology, member);
+        IEnumerable<EtcdManifestShape> others = Change != ManifestChange.KubernetesVersion ? [] : Enumerable.Reverse(KubernetesReleases.All)
+            .SelectMany(release => Enumerable.Range(0, release.CheckedPatch + 1).Select(patch => release.Shapes.At(patch)));
+        string[] lines = Lines(found);
+        return (from shape in others.Prepend(spec.Shape).Distinct()
+                from names in new[] { spec.UsesCurrentFlagNames, !spec.UsesCurrentFlagNames }
+                select TryWrite(spec with { Shape = shape, UsesCurrentFlagNames = names })).OfType<EtcdPod>()
+            .MinBy(candidate => Lines(candidate) is var own ? own.Except(lines).Count() + lines.Except(own).Count() : 0)!;
+
+        static string[] Lines(EtcdPod pod) => [.. pod.FlagLines(BootstrapFlags.Includes), .. YamlJson.Write(pod.Outline()).Split('\n')];
+
+        // A JSON patch may refer to a field that another Kubernetes version does not have.
+        EtcdPod? TryWrite(EtcdPodSpec candidate)
+        {
+            try
+            {
+                return EtcdPod.Parse(EtcdManifest.Write(topology, member, candidate));
+            }
+            catch (EtcdTopologyException)
+            {
+                return null;
+            }
+        }
+    }
+
+    // A three-way merge: a field follows the change from "origin" to "desired" unless someone has customized it.
+    private static void Merge(JsonObject found, JsonObject origin, JsonObject desired)
+    {
+        foreach (string name in origin.Concat(desired).Select(f => f.Key).Distinct()
+            .Where(n => !JsonNode.DeepEquals(origin[n], desired[n])))
+        {
+            if (name == "containers")
+            {
+                Merge(found[name]![0]!.AsObject(), origin[name]![0]!.AsObject(), desired[name]![0]!.AsObject());
+            }
+            else if (JsonNode.DeepEquals(found[name], origin[name]))
+            {
+                found.Remove(name);
+                StrategicMergePatch.Apply(found, new() { [name] = desired[name]?.DeepClone() }, mergesLists: false);
+            }
+            else if (found[name] is JsonObject customized && (origin[name] ?? new JsonObject()) is JsonObject was
+                && desired[name] is JsonObject now)
+            {
+                Merge(customized, was, now);
+            }
+        }
+    }
+
+    // The address appears in URLs, and as the host of a probe.
+    private static void ReplaceAddress(JsonNode? node, string from, string to)
+    {
+        if (node is JsonObject or JsonArray)
+        {
+            (node is JsonObject fields ? fields.Select(f => f.Value) : node.AsArray()).ToList()
+                .ForEach(child => ReplaceAddress(child, from, to));
+            return;
+        }
+
+        string text = $"{node}";
+        string replaced = text == from ? to
+            : text.Replace(Authority(from), Authority(to), StringComparison.Ordinal)
+                .Replace($"//[{from}]:", $"//[{to}]:", StringComparison.Ordinal);
+        if (replaced != text)
+        {
+            node!.ReplaceWith(replaced);
+        }
+
+        static string Authority(string address) => "//" + EtcdUrls.HostAndPort(address, 0)[..^1];
+    }
+
+    private string Write(JsonObject pod)
+    {
+        string canonical = YamlJson.Write(pod);
+        try
+        {
+            string edited = YamlEditor.Apply(Text, YamlTree.Parse(YamlJson.Write(EtcdPod.JsonOf(Text))), YamlTree.Parse(canonical));
+            return JsonNode.DeepEquals(EtcdPod.JsonOf(edited), EtcdPod.JsonOf(canonical)) ? edited : canonical;
+        }
+        catch (YamlTreeException)
+        {
+            return canonical;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text.Json.Nodes;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Documents.Steps;
+
+/// <summary>Shows how a manifest differs from the topology's. Formatting and the <c>--initial-cluster*</c> flags are left out.</summary>
+internal static class ManifestDrift
+{
+    /// <summary>Returns all differences as a unified diff from the found to the desired manifest; empty if there are none.</summary>
+    public static string Of(EtcdPod found, EtcdPod desired)
+    {
+        string[] old = [.. found.FlagLines(BootstrapFlags.Includes)], now = [.. desired.FlagLines(BootstrapFlags.Includes)];
+        string flags = string.Concat(old.Except(now).Select(flag => $"- {flag}\n").Concat(now.Except(old).Select(flag => $"+ {flag}\n")));
+        return (flags + OfOutline(found, desired)).TrimEnd('\n');
+    }
+
+    /// <summary>Returns the differences apart from etcd's flags and image, as a unified diff; empty if there are none.</summary>
+    public static string OfOutline(EtcdPod found, EtcdPod desired)
+    {
+        // Patch a copy of the found pod, so that lists which differ only in their order do not appear in the diff.
+        JsonObject patched = found.Outline();
+        StrategicMergePatch.Apply(patched, StrategicMergePatch.Between(found.Outline(), desired.Outline()));
+        return TextDiff.Unified(YamlJson.Write(found.Outline()), YamlJson.Write(patched)).TrimEnd('\n');
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Finds the manifests that an upgrade, a repair or a restore edits instead of replacing, and warns about their drift.</summary>
+internal static class KeptManifests
+{
+    // The time in the name of a manifest that was moved aside makes the last name the newest.
+    private static readonly HostQuery<string?> LastMovedAside = new(
+        $$"""
+        for manifest in {{UnixPath.Parent(EtcdTopology.DefaultManifestDirectory)}}/etcd.yaml.[0-9]*Z; do :; done
+        [ ! -f "$manifest" ] || printf 'aside|%s\n' "$(head -c 65536 "$manifest" | base64 -w0)"
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Value("aside") is { } text ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null);
+
+    /// <summary>Returns the manifests that an upgrade edits.</summary>
+    /// <param name="hops">The topologies that the upgrade installs, in order.</param>
+    /// <exception cref="EtcdHostException"><c>ManifestNotEditable</c>.</exception>
+    public static Dictionary<string, KeptManifest> ForUpgrade(
+        ClusterContext context, IReadOnlyDictionary<string, HostEtcd> hosts, IReadOnlyList<EtcdTopology> hops, ManifestChange change)
+    {
+        Dictionary<string, KeptManifest> kept = [];
+        foreach (EtcdMember member in hops[^1].Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Manifest is not null))
+        {
+            KeptManifest manifest = kept[member.Name] = new(hosts[member.Name].Manifest!, change);
+            string?[] edited = [.. hops.Select(hop => manifest.Edit(hop, hop.Members.First(m => m.Name == member.Name)))];
+            Warn(context.With(hops[^1]), member, isKept: true, edited.Contains(null)
+                ? throw new EtcdHostException(EtcdError.ManifestNotEditable, context.Hosts.NameOf(member), member) { Subject = member }
+                : edited[^1]!);
+        }
+
+        return kept;
+    }
+
+    /// <summary>
+    /// Returns the manifest that a repair, a restore, a rename or a move edits. Returns null if the host has no such manifest, or if the
+    /// manifest would not work. The member then gets the topology's manifest.
+    /// </summary>
+    /// <param name="context">The cluster, with the topology after the change.</param>
+    /// <param name="before">The member before the change.</param>
+    /// <param name="mayBeAside">Decides whether a manifest that an earlier command moved aside still belongs to the member.</param>
+    public static async Task<KeptManifest?> ForIdentityAsync(
+        ClusterContext context, EtcdMember before, EtcdMember after, Func<EtcdPod, bool> mayBeAside, CancellationToken cancellationToken)
+    {
+        HostSession session = await context.Hosts.OpenAsync(after, cancellationToken);
+        HostAnswer answer = await session.QueryAsync([HostEtcd.ManifestQuery, LastMovedAside], cancellationToken);
+        string? current = answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery);
+        string? text = current ?? answer.Of(LastMovedAside);
+        if (EtcdPod.Parse(text) is not { } pod || (current is null && !mayBeAside(pod)))
+        {
+            return null;
+        }
+
+        var manifest = new KeptManifest(text!, ManifestChange.Identity) { OldAddress = before.Address };
+        string? edited = manifest.Edit(context.Topology, after);
+        Warn(context, after, isKept: edited is not null, edited ?? text!);
+        return edited is null ? null : manifest;
+    }
+
+    private static void Warn(ClusterContext context, EtcdMember member, bool isKept, string manifest)
+    {
+        string drift = ManifestDrift.Of(EtcdPod.Parse(manifest)!, EtcdPod.Parse(EtcdManifest.Write(context.Topology, member))!);
+        if (drift.Length > 0)
+        {
+            context.Events.Warning($"{member}: the manifest on the host (-) differs from the topology (+). " + (isKept
+                ? "The differences are kept. To put them in the topology, run "
+                    + $"{CommandText.Refresh(context.Topology, context.StagingPath)}. To remove them, run Install-EtcdCluster."
+                : "The member cannot start with this manifest, so it gets the topology's.") + $"\n{drift}");
+        }
+    }
+}

@@ -1,0 +1,282 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>Clusters that differ from those that EtcdHa builds. <c>ManifestShapeTests</c> covers more manifests without hosts.</summary>
+[Collection<OwnCluster>]
+public sealed class HandBuiltClusterTests(OwnClusters clusters)
+{
+    private const string Customize = """
+        sed -i -e 's,--listen-client-urls=.*,--listen-client-urls=https://0.0.0.0:2379,' -e 's/memory: 100Mi/memory: 300Mi/' \
+            -e 's,^    volumeMounts:,&\n    - mountPath: /mnt/extra\n      name: extra,' \
+            -e 's,^  volumes:,&\n  - name: extra\n    hostPath:\n      path: /srv/extra\n      type: DirectoryOrCreate,' \
+            -e '/--snapshot-count/d' -e '1i # Tuned by the storage team.' $m
+
+        """;
+
+    [LabFact]
+    public void F03_F05_F15_Listeners_volumes_a_WAL_directory_and_an_unprivileged_user_survive_every_operation()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.Edit(Customize + """
+            rm -rf /srv/wal; mkdir -p /srv/wal; mv /var/lib/etcd/member/wal /srv/wal/log
+            sed -i -e 's,^    - etcd$,&\n    - --wal-dir=/srv/wal/log,' \
+                -e 's,^    volumeMounts:,    securityContext:\n      runAsUser: 1501\n      runAsGroup: 1501\n&\n    - mountPath: /srv/wal\n      name: wal,' \
+                -e 's,^  volumes:,&\n  - name: wal\n    hostPath:\n      path: /srv/wal\n      type: Directory,' $m
+            chown -R 1501:1501 /var/lib/etcd /srv/wal /etc/kubernetes/pki/etcd/server.* /etc/kubernetes/pki/etcd/peer.*
+            """);
+
+        using OperatorFolder folder = cluster.Import();
+
+        RequireEmptyPlan(folder);
+        cluster.RequireLifecycle(folder, wipe: "/srv/wal/log");
+        RequireEmptyPlan(folder);
+
+        // A host that has lost everything gets the same manifest and owners from the topology.
+        cluster.Hosts[1].Root("/usr/lib/etcdha-lab/reset; rm -rf /srv/wal");
+        folder.Succeed("T | Repair-EtcdMember -Member infra1");
+        Assert.Equal("1501", cluster.Hosts[1].Root("ps -o uid= -C etcd").Trim());
+        RequireEmptyPlan(folder);
+    }
+
+    [LabFact]
+    [Soak]
+    public void F03_F04_F06_Changes_that_the_topology_lacks_are_shown_and_left_alone_until_an_installation()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using OperatorFolder folder = cluster.Import();
+        cluster.Edit(Customize + """
+            id etcd || useradd -r etcd
+            chown -R etcd:etcd /var/lib/etcd; chmod 600 /etc/kubernetes/pki/etcd/*.crt
+            """);
+
+        EtcdDifference[] differences = [.. folder.Succeed("T | Compare-EtcdCluster -Member infra0").As<EtcdDifference>()];
+        string preview = string.Join('\n', folder.Succeed($"T | Update-EtcdCluster -EtcdVersion {HandBuiltCluster.NewVersion} -WhatIf").Warnings);
+
+        Assert.DoesNotContain(differences, d => d.Kind is EtcdDifferenceKind.Owner or EtcdDifferenceKind.Mode);
+        Assert.All(["0.0.0.0", "300Mi", "/srv/extra", "snapshot-count"], text =>
+        {
+            Assert.Contains(differences, d => d.Difference.Contains(text, StringComparison.Ordinal));
+            Assert.Contains(text, preview, StringComparison.Ordinal);
+        });
+        cluster.RequireLifecycle(folder);
+        folder.Succeed("T | Install-EtcdCluster");
+        folder.RequireNoDrift();
+        Assert.Equal("etcd 700\nroot 600", cluster.Hosts[0].Root("stat -c '%U %a' /var/lib/etcd /etc/kubernetes/pki/etcd/ca.crt"));
+    }
+
+    [LabFact]
+    [Soak]
+    public void F05_A_renewal_gives_a_key_that_everyone_could_read_to_the_user_of_the_running_etcd()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using OperatorFolder folder = cluster.Import();
+        cluster.Edit("""
+            sed -i 's,^    volumeMounts:,    securityContext:\n      runAsUser: 1501\n      runAsGroup: 1501\n&,' $m
+            chown -R 1501:1501 /var/lib/etcd; chmod 644 /etc/kubernetes/pki/etcd/server.key /etc/kubernetes/pki/etcd/peer.key
+            """);
+
+        folder.Succeed("T | Update-EtcdCertificate");
+
+        Assert.Equal("1501 600", cluster.Hosts[0].Root("stat -c '%u %a' /etc/kubernetes/pki/etcd/server.key"));
+    }
+
+    [LabFact]
+    [Soak]
+    public void F11_F16_Certificates_from_an_issuing_CA_and_a_mirrored_image_need_no_CA_key()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.ShareCa();
+        cluster.Edit(HandBuiltCluster.OpenSsl + $$"""
+            openssl req -new -newkey rsa:2048 -nodes -keyout /run/issuing.key -subj /CN=issuing -addext basicConstraints=critical,CA:TRUE |
+                openssl x509 -req -CA /run/ca.crt -CAkey /run/ca.key -copy_extensions copy -days 900 -out /run/issuing.crt
+            for file in etcd/server etcd/peer etcd/healthcheck-client; do
+                issue $file /O=vault/CN=etcd.internal IP:$ip /run/issuing 90; cat /run/issuing.crt >> $file.crt
+            done
+            rm -f etcd/ca.key apiserver-etcd-client.*
+            image=$(sed -n 's/^    image: \(.*\):.*/\1/p' $m)
+            for version in {{HandBuiltCluster.OldVersion}} {{HandBuiltCluster.NewVersion}}; do
+                podman tag "$image:$version-0" "localhost/mirrored-coreos-etcd:v${version}_fips.0"
+            done
+            sed -i 's,image: .*,image: localhost/mirrored-coreos-etcd:v{{HandBuiltCluster.OldVersion}}_fips.0,' $m
+            """);
+        using IDisposable tags = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root(
+            "for image in $(podman images --format '{{.Repository}}:{{.Tag}}' | grep mirrored); do podman untag $image $image; done")));
+
+        using OperatorFolder folder = cluster.Import("");
+
+        RequireEmptyPlan(folder);
+        Assert.Equal([true], folder.Succeed("T | Test-EtcdMemberFiles -Quiet").As<bool>());
+        cluster.RequireLifecycle(folder, renews: false);
+    }
+
+    [LabFact]
+    [Soak]
+    public void One_certificate_in_another_folder_keeps_its_path_subject_and_SANs()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.ShareCa();
+        using IDisposable files = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root("rm -rf /etc/etcd")));
+        cluster.Edit(HandBuiltCluster.OpenSsl + """
+            issue etcd/peer /C=CH/O=Example/CN=kubernetes IP:$ip,IP:10.9.9.9,DNS:etcd.example.com /run/ca 90
+            mkdir -p /etc/etcd/ssl
+            mv etcd/peer.crt /etc/etcd/ssl/member.pem; mv etcd/peer.key /etc/etcd/ssl/member-key.pem; mv etcd/ca.crt /etc/etcd/ssl/ca.pem
+            [ ! -e etcd/ca.key ] || mv etcd/ca.key /etc/etcd/ssl/ca-key.pem
+            cd /; rm -r /etc/kubernetes/pki /home/ubuntu/kubeadmcfg.yaml; chmod 400 /etc/etcd/ssl/member-key.pem
+            sed -i -E -e 's,/etc/kubernetes/pki/etcd,/etc/etcd/ssl,' -e 's,/(server|peer).crt,/member.pem,' \
+                -e 's,/(server|peer).key,/member-key.pem,' -e 's,/ca.crt,/ca.pem,' $m
+            """);
+
+        using OperatorFolder folder = cluster.Import();
+
+        RequireEmptyPlan(folder);
+        cluster.RequireLifecycle(folder);
+        folder.Succeed("T | Register-EtcdBackupSchedule");
+        folder.Succeed("T | Add-EtcdMember infra3=10.0.0.9");
+        LabEnvironment.AllHosts()[3].Root("rm -r /etc/etcd/ssl/member.pem /etc/etcd");
+    }
+
+    [LabFact]
+    [Soak]
+    public void F07_With_authentication_an_error_gives_the_etcdctl_commands_and_then_every_operation_works()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.Hosts[0].Ctl("ctl user add root:secret; ctl user grant-role root root; ctl auth enable");
+        using OperatorFolder folder = cluster.Import();
+
+        Assert.All(["Backup-EtcdCluster ./backups", "Update-EtcdCluster -EtcdVersion 3.5.30 -HealthTimeout 2"], command => Assert.Contains(
+            "etcdctl user grant-role kube-etcd-healthcheck-client root", folder.Run($"T | {command}").Errors[0].ErrorDetails.RecommendedAction,
+            StringComparison.Ordinal));
+
+        cluster.Hosts[0].Ctl("u=kube-etcd-healthcheck-client; ctl --user root:secret user add $u --no-password; ctl --user root:secret user grant-role $u root");
+        cluster.RequireLifecycle(folder);
+        folder.Succeed("T | Register-EtcdBackupSchedule; T | Move-EtcdLeader; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
+        Assert.Equal(EtcdClusterState.Ok, State(folder));
+    }
+
+    [LabFact]
+    [Soak]
+    public void F09_Without_SSH_forwarding_the_import_uses_a_listener_that_it_can_reach()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.Edit("sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m");
+        using IDisposable hardened = cluster.Hosts[0].Plant(
+            "echo 'DisableForwarding yes' > /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl reload ssh",
+            "rm /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl reload ssh");
+
+        using OperatorFolder folder = cluster.Import();
+
+        Assert.DoesNotContain("member list", folder.ImportWarnings, StringComparison.Ordinal);
+        RequireEmptyPlan(folder);
+        using IDisposable closed = Firewall.Drop("tcp dport 2379");
+        Assert.Contains(
+            "AllowTcpForwarding", string.Join('\n', folder.Succeed("T | Import-EtcdCluster -StagingPath ./again").Warnings), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    public void F18_A_cluster_with_expired_certificates_and_a_dead_host_is_imported_renewed_and_repaired()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.ShareCa();
+        cluster.Stop(HandBuiltCluster.OpenSsl + $"""
+            for file in etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client; do issue $file /CN=$(hostname) IP:$ip /run/ca 0; done
+            [ $ip = 10.0.0.8 ] || mv $m {MemberData.Manifest}
+            """);
+        using IDisposable dead = Faults.WithoutRoute(cluster.Hosts[2]);
+
+        using OperatorFolder folder = cluster.Import();
+
+        Assert.Contains("read from the database", folder.ImportWarnings, StringComparison.Ordinal);
+        Assert.Contains("infra2", folder.ImportWarnings, StringComparison.Ordinal);
+        folder.Succeed("T | Update-EtcdCertificate -Member infra0, infra1 -HealthTimeout 30");
+        folder.Succeed("T | Test-EtcdClusterHealth -Member infra0, infra1 -Wait -Timeout 30");
+        folder.Succeed("T | Repair-EtcdMember -Member infra2 -Address 10.0.0.9");
+        Assert.Equal("yes", LabEnvironment.AllHosts()[3].Kept());
+    }
+
+    [LabFact]
+    public void F19_etcd_under_systemd_is_imported_read_only()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable units = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root(
+            "systemctl stop etcd-member || :; rm -rf /etc/etcd /run/etcd; systemctl start kubelet")));
+        Parallel.ForEach(cluster.Hosts, host => host.Root("cp /proc/$(pgrep -x etcd)/exe /run/etcd"));
+        cluster.Stop("""
+            systemctl stop kubelet
+            mv /etc/kubernetes/pki/etcd /etc/etcd; rm -r /etc/kubernetes/pki /etc/etcd/healthcheck-client.* /home/ubuntu/kubeadmcfg.yaml
+            sed -n 's,/etc/kubernetes/pki/etcd,/etc/etcd,; s/^    - --//p' $m |
+                awk -F= '{ name = toupper($1); gsub("-", "_", name); print "ETCD_" name substr($0, length($1) + 1) }' > /etc/etcd/env
+            mkdir /var/lib/etcd/bin; mv /run/etcd /var/lib/etcd/bin/etcd
+            systemd-run --collect --unit etcd-member -p EnvironmentFile=/etc/etcd/env /var/lib/etcd/bin/etcd
+            """);
+        Parallel.ForEach(cluster.Hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -q true; do sleep 0.2; done"));
+
+        using OperatorFolder folder = cluster.Import("");
+
+        RequireReadOnly(folder, "systemd");
+    }
+
+    [LabFact]
+    [Soak]
+    public void F19_Stacked_etcd_is_imported_read_only()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.Edit("""
+            sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m
+            echo '    - --etcd-servers=https://127.0.0.1:2379' > /etc/kubernetes/manifests/kube-apiserver.yaml
+            touch /etc/kubernetes/kubelet.conf
+            """);
+
+        using OperatorFolder folder = cluster.Import("");
+
+        RequireReadOnly(folder, "kubeadm");
+    }
+
+    [LabFact]
+    [Soak]
+    public void A_new_cluster_can_meet_the_CIS_benchmark()
+    {
+        using var folder = OperatorFolder.Create(clusters.Reset());
+        File.AppendAllText(folder.TopologyFile, "cisHardening: true\n");
+
+        folder.Succeed("T | Install-EtcdCluster; T | Update-EtcdCertificate");
+
+        folder.RequireNoDrift();
+        Assert.All(LabEnvironment.Hosts(), host => Assert.Equal("etcd:etcd 700\nroot:root 600", host.Root($"""
+            stat -c '%U:%G %a' /var/lib/etcd
+            find /etc/kubernetes/pki {MemberData.Manifest} -type f -exec stat -c '%U:%G %a' {"{}"} + | sort -u
+            """)));
+    }
+
+    /// <summary>The commands that only read, and online defragmentation, work. The others refuse and name the tool that manages etcd.</summary>
+    private static void RequireReadOnly(OperatorFolder folder, string manager)
+    {
+        Assert.Contains("read-only", folder.ImportWarnings, StringComparison.Ordinal);
+        Assert.Equal(EtcdClusterState.Ok, State(folder));
+        Assert.All(folder.Succeed("T | Get-EtcdCertificate").As<EtcdCertificateStatus>(), row => Assert.NotNull(row.NotAfter));
+        folder.Succeed("T | Backup-EtcdCluster ./backups; T | Compare-EtcdData; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
+        string member = "-Member (T).Members[0].Name";
+        Assert.All(
+            ["Install-EtcdCluster", "Update-EtcdCertificate", $"Restart-EtcdMember {member}", $"Repair-EtcdMember {member}",
+                $"Optimize-EtcdDatabase -Offline {member}", "Uninstall-EtcdCluster", "Register-EtcdBackupSchedule", "Compare-EtcdCluster"],
+            command =>
+            {
+                System.Management.Automation.ErrorRecord error = folder.Run($"T | {command}").Errors[0];
+                Assert.StartsWith("ClusterReadOnly,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.Contains(manager, error.Exception.Message, StringComparison.Ordinal);
+            });
+    }
+
+    private static EtcdClusterState State(OperatorFolder folder)
+    {
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.DoesNotContain(status.Findings, finding => finding.IsProblem);
+        return status.State;
+    }
+
+    private static void RequireEmptyPlan(OperatorFolder folder)
+    {
+        Assert.Equal("", string.Join('\n', folder.Succeed("T | Get-EtcdPlan").As<EtcdPlan>().Single().Steps.Select(s => $"{s}: {s.Reason}\n{s.Diff}")));
+        Assert.Equal("", string.Join('\n', folder.Succeed("T | Compare-EtcdCluster").As<EtcdDifference>().Select(d => d.Difference)));
+    }
+}
