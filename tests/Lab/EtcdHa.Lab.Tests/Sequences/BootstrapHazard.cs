@@ -4,8 +4,9 @@ namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>
 /// The first manifests have initial-cluster-state=new. If a majority of these members lose their data and reach no surviving member,
-/// etcd bootstraps an empty cluster without any command (docs/concepts.md, "Disable bootstrapping"). The test skips a fault that would
-/// cause this, so that an empty cluster is always the fault of a command.
+/// etcd bootstraps an empty cluster without any command (docs/concepts.md, "Disable bootstrapping"). A single such member starts empty
+/// too, and can later form a quorum with a member that has missed writes. The test skips a fault that would cause either, so that lost
+/// data is always the fault of a command.
 /// </summary>
 internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
 {
@@ -16,9 +17,10 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
     {
         _wiped.RemoveWhere(host => !MayBootstrap(now[host]) || now[host].Data is not null);
         LabHost[] wiped = [.. _wiped.Union(fault == "wipe" ? targets.Where(host => MayBootstrap(now[host])) : [])];
-        bool isSafe = wiped.Length <= initialSize / 2
-            || (fault == "wipe" && wiped.All(IsUndisturbed) && !_wiped.Any(host => now[host].HasData)
-                && now.Serving.Select(facts => facts.Host).Except(targets).Any(IsWitness));
+        bool hasWitness = now.Serving.Select(facts => facts.Host).Except(targets).Any(IsWitness);
+        bool mayElectStaleMember = wiped.Length > _wiped.Count && !hasWitness && now.Voters.Except(targets).Any(faults.IsAffected);
+        bool isSafe = (wiped.Length <= initialSize / 2 && !mayElectStaleMember)
+            || (fault == "wipe" && wiped.All(IsUndisturbed) && !_wiped.Any(host => now[host].HasData) && hasWitness);
         _wiped.UnionWith(isSafe ? wiped : []);
         return isSafe;
 
