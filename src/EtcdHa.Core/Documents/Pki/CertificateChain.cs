@@ -6,6 +6,9 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 internal static class CertificateChain
 {
+    // Go's limit, maxChainSignatureChecks.
+    private const int MaxSignatureChecks = 100;
+
     /// <summary>Finds the trusted CA that the first certificate of a file leads to.</summary>
     /// <param name="file">All certificates in the file, with null for a damaged one.</param>
     /// <param name="trusted">All certificates in the CA file, with null for a damaged one.</param>
@@ -15,30 +18,33 @@ internal static class CertificateChain
         IReadOnlyList<CertificateDocument?> file, IReadOnlyList<CertificateDocument?> trusted, DateTimeOffset now)
     {
         CertificateDocument leaf = file[0]!;
-        List<CertificateDocument> intermediates = [.. file.Skip(1).OfType<CertificateDocument>()];
-        for (CertificateDocument current = leaf; ;)
+        int checks = 0;
+        return From(leaf, [.. file.Skip(1).OfType<CertificateDocument>()], depth: 0);
+
+        // Tries every candidate, because a file can hold an expired intermediate CA together with its renewal.
+        // The depth is the number of intermediate CAs between the leaf and the issuer that is being looked for.
+        (CertificateDocument? Ca, string? Problem) From(CertificateDocument current, CertificateDocument[] intermediates, int depth)
         {
-            string?[] reasons = [.. trusted.Select(ca => ca is null ? "the CA's certificate is damaged" : WhyNotIssuer(ca, current))];
+            string?[] reasons =
+                [.. trusted.Select(ca => ca is null ? "the CA's certificate is damaged" : WhyNotIssuer(ca, current, depth))];
             if (Array.IndexOf(reasons, null) is var index and >= 0)
             {
                 return (trusted[index], null);
             }
 
-            if (intermediates.Find(ca => current.WhyNotSignedBy(ca) is null) is not { } next)
-            {
-                return (null, reasons.FirstOrDefault() ?? "the CA file contains no certificate in PEM format");
-            }
-
-            if ((WhyNotIssuer(next, current) ?? WhyUnusable(next, now)) is { } problem)
-            {
-                return (null, problem);
-            }
-
-            intermediates.Remove(current = next);
+            (CertificateDocument? Ca, string? Problem)[] results =
+            [
+                .. intermediates.Where(ca => ++checks <= MaxSignatureChecks && current.WhyNotSignedBy(ca) is null).Select(
+                    ca => (WhyNotIssuer(ca, current, depth) ?? WhyUnusable(ca, now)) is { } problem ? (null, problem)
+                        : From(ca, [.. intermediates.Where(other => other != ca)], depth + 1)),
+            ];
+            return results.OrderBy(result => result.Ca is null)
+                .FirstOrDefault((null, reasons.FirstOrDefault() ?? "the CA file contains no certificate in PEM format"));
         }
 
-        string? WhyNotIssuer(CertificateDocument ca, CertificateDocument of)
-            => of.WhyNotSignedBy(ca) ?? CertificateChecks.Forbidden(ca, leaf.Extensions.AlternativeNames);
+        string? WhyNotIssuer(CertificateDocument ca, CertificateDocument of, int depth)
+            => of.WhyNotSignedBy(ca) ?? CertificateChecks.Forbidden(ca, leaf.Extensions.AlternativeNames)
+                ?? (depth > ca.Extensions.MaxPathLength ? $"the path length constraint of '{ca.Subject}' forbids this chain" : null);
     }
 
     private static string? WhyUnusable(CertificateDocument ca, DateTimeOffset now)

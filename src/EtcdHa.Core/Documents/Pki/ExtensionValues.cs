@@ -10,6 +10,9 @@ internal sealed record ExtensionValues
 {
     public bool IsCa { get; private init; }
 
+    /// <summary>How many intermediate CAs may follow this CA in a chain; null if there is no limit.</summary>
+    public int? MaxPathLength { get; private init; }
+
     /// <summary>The key usages. Null if the extension is absent, which allows every usage.</summary>
     public X509KeyUsageFlags? KeyUsages { get; private init; }
 
@@ -44,7 +47,7 @@ internal sealed record ExtensionValues
             values = extension.Oid?.Value switch
             {
                 Oids.BasicConstraints
-                    => values with { IsCa = new X509BasicConstraintsExtension(extension, extension.Critical).CertificateAuthority },
+                    => values.With(new X509BasicConstraintsExtension(extension, extension.Critical)),
                 Oids.KeyUsage => values with { KeyUsages = new X509KeyUsageExtension(extension, extension.Critical).KeyUsages },
                 Oids.ExtendedKeyUsage => values with { ExtendedKeyUsages = ExtendedKeyUsagesOf(extension) },
                 Oids.SubjectKeyIdentifier when !extension.Critical
@@ -88,4 +91,10 @@ internal sealed record ExtensionValues
 
         return names;
     }
+
+    private ExtensionValues With(X509BasicConstraintsExtension constraints) => this with
+    {
+        IsCa = constraints.CertificateAuthority,
+        MaxPathLength = constraints.HasPathLengthConstraint ? constraints.PathLengthConstraint : null,
+    };
 }

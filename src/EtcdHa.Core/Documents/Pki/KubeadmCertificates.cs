@@ -68,6 +68,8 @@ internal static class KubeadmCertificates
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         string[] automatic = [member.Name, "localhost", "127.0.0.1", "::1"];
         IReadOnlyList<string> server = CertificateSans.Server(topology, member), peer = CertificateSans.Peer(topology, member);
+        string[] hostnames = member.ExtraValue(topology, "peer-cert-allowed-hostname")?.Split(',') ?? [];
+        peer = hostnames is [{ Length: > 0 } required, ..] && !peer.Intersect(hostnames).Any() ? [.. peer, required] : peer;
         (server, peer) = member.HasOneCertificate(topology) ? ([.. server.Union(peer)], [.. server.Union(peer)]) : (server, peer);
         string[] allowed = member.ExtraValue(topology, "peer-cert-allowed-cn")?.Split(',') ?? [];
 
