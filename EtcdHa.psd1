@@ -51,6 +51,7 @@
         'Install-EtcdStaticPod'
         'Invoke-EtcdPlan'
         'Measure-EtcdCluster'
+        'Move-EtcdCluster'
         'Move-EtcdLeader'
         'New-EtcdCertificateAuthority'
         'New-EtcdCertificateRequest'

@@ -9757,6 +9757,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_MigrateToExternalEtcd</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9927,6 +9931,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_MigrateToExternalEtcd</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -12377,6 +12385,561 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Move-EtcdCluster</command:name>
+      <command:verb>Move</command:verb>
+      <command:noun>EtcdCluster</command:noun>
+      <maml:description>
+        <maml:para>Migrates stacked etcd, or etcd that runs under systemd, to new hosts while Kubernetes keeps running.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>Import the cluster with Import-EtcdCluster -IncludeCaKey first. The cmdlet takes a snapshot, and adds the new members one at a time as learners, with certificates from the existing CA. It then points the API servers at the new members one at a time, and updates kubeadm's ClusterConfiguration. Finally, it removes the old members, and renames their manifests and data. It does not change the kubelet configuration or the certificates on the old hosts.</maml:para>
+      <maml:para>The cmdlet updates the API servers on the old members' hosts, and on the hosts in the topology's controlPlane field. If there is only one API server, its restart is an outage of the Kubernetes API.</maml:para>
+      <maml:para>To resume after an interruption, run the same command again. Until the first old member is removed, you can add -Undo to go back. Afterwards, the topology lists the new members, and EtcdHa manages the cluster.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each API server, and an EtcdMembershipChange for each removed member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>See about_EtcdHa_MigrateToExternalEtcd.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Move-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>All members that the cluster has after the migration, as name=address or objects from New-EtcdMember. Their hosts must not be Kubernetes nodes. The members get the topology's shared settings, such as the image and the extra arguments.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeepOldMembers</maml:name>
+          <maml:description>
+            <maml:para>Stops before the old members are removed, so that you can test the cluster and update other etcd clients.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KnownClient</maml:name>
+          <maml:description>
+            <maml:para>The IP addresses of etcd clients that you update yourself. No member is removed while an unknown client is connected to it. If you specify the address of a control plane host, you must update the API server on that host yourself.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
+          <dev:type>
+            <maml:name>IPAddress[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the cluster or an API server to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>4m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CatchUpTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for each new member to receive the cluster's data. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Move-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>All members that the cluster has after the migration, as name=address or objects from New-EtcdMember. Their hosts must not be Kubernetes nodes. The members get the topology's shared settings, such as the image and the extra arguments.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Undo</maml:name>
+          <maml:description>
+            <maml:para>Points the control plane at the old members again, and removes the new members. This is possible until an old member is removed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KnownClient</maml:name>
+          <maml:description>
+            <maml:para>The IP addresses of etcd clients that you update yourself. No member is removed while an unknown client is connected to it. If you specify the address of a control plane host, you must update the API server on that host yourself.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
+          <dev:type>
+            <maml:name>IPAddress[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the cluster or an API server to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>4m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>NewMember</maml:name>
+        <maml:description>
+          <maml:para>All members that the cluster has after the migration, as name=address or objects from New-EtcdMember. Their hosts must not be Kubernetes nodes. The members get the topology's shared settings, such as the image and the extra arguments.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Undo</maml:name>
+        <maml:description>
+          <maml:para>Points the control plane at the old members again, and removes the new members. This is possible until an old member is removed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeepOldMembers</maml:name>
+        <maml:description>
+          <maml:para>Stops before the old members are removed, so that you can test the cluster and update other etcd clients.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KnownClient</maml:name>
+        <maml:description>
+          <maml:para>The IP addresses of etcd clients that you update yourself. No member is removed while an unknown client is connected to it. If you specify the address of a control plane host, you must update the API server on that host yourself.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
+        <dev:type>
+          <maml:name>IPAddress[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>HealthTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for the cluster or an API server to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>4m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CatchUpTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for each new member to receive the cluster's data. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: Migrate from stacked to external etcd ----------</maml:title>
+        <dev:code>Move-EtcdCluster ./etcd.yaml -NewMember infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8</dev:code>
+        <dev:remarks>
+          <maml:para>Shows the plan, asks for confirmation, and migrates the cluster.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Stop before the point of no return ----------</maml:title>
+        <dev:code>Move-EtcdCluster ./etcd.yaml -NewMember infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KeepOldMembers</dev:code>
+        <dev:remarks>
+          <maml:para>Leaves the old members in the cluster. Run the command again without -KeepOldMembers to finish, or with -Undo to go back.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
+        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_MigrateToExternalEtcd</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

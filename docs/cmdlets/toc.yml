@@ -100,6 +100,7 @@
   items:
   - href: Import-EtcdCluster.md
   - href: Import-EtcdKubeadmConfig.md
+  - href: Move-EtcdCluster.md
 - name: Resume an interrupted run
   items:
   - href: Get-EtcdRunJournal.md

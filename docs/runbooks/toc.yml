@@ -11,6 +11,7 @@
 - href: host-maintenance.md
 - href: database-full.md
 - href: take-over.md
+- href: migrate.md
 - href: unattended-jobs.md
 - name: Background
 - href: ../concepts.md

@@ -101,9 +101,9 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             ["Get-EtcdAlarm", "Clear-EtcdAlarm", "Optimize-EtcdDatabase", "Compare-EtcdData"]),
         new(
             "Take over an existing cluster",
-            ["docs/runbooks/take-over.md"],
+            ["docs/runbooks/take-over.md", "docs/runbooks/migrate.md"],
             new("Operating etcd clusters for Kubernetes", Operating),
-            ["Import-EtcdCluster", "Import-EtcdKubeadmConfig"]),
+            ["Import-EtcdCluster", "Import-EtcdKubeadmConfig", "Move-EtcdCluster"]),
         new(
             "Resume an interrupted run",
             ["docs/operations.md"],

@@ -12,6 +12,7 @@ BeforeDiscovery {
         'safe\.(crt|key)', # somebody who keeps backups
         'old\.yaml|clusters/|-Generator Kubeadm|EtcdImage -From|Flags115', # other clusters, a kubeadm, an old kubelet
         'Restore-EtcdCluster|RecoveryOption.*-BackupPath', # a cluster that has lost its quorum
+        'Move-EtcdCluster', # a stacked cluster
         'Copy-EtcdBackup', # hosts that have taken backups
         '(Add|Set|Remove|Repair)-EtcdMember', # other members than the rest goes on with
         'Stop-EtcdMember', # a member that the rest needs

@@ -20,7 +20,7 @@ internal sealed record HostApiServer(
     // script prints only the --etcd-servers flag. The other arguments are not sent to the workstation.
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
-            printf 'manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
+            printf 'apiserver-manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null || continue
             [ "$comm" = kube-apiserver ] || continue
@@ -44,7 +44,7 @@ internal sealed record HostApiServer(
 
     private static HostApiServer Read(HostAnswer answer)
     {
-        string text = Encoding.UTF8.GetString(Convert.FromBase64String(answer.Value("manifest") ?? ""));
+        string text = Encoding.UTF8.GetString(Convert.FromBase64String(answer.Value("apiserver-manifest") ?? ""));
         return new(
             ApiServerManifest.Read(text),
             text,

@@ -9,6 +9,7 @@ internal enum OperationKind
     Upgrade,
     CaRotation,
     MemberChange,
+    Migration,
 }
 
 /// <summary>
@@ -30,7 +31,7 @@ internal static class OperationRecord
     public static HostQuery<IReadOnlyDictionary<OperationKind, string>> Query { get; } = new(
         $$"""
         for kind in {{string.Join(' ', Enum.GetNames<OperationKind>())}}; do
-            if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 400 "{{Folder}}/$kind" | head -n 1)"; fi
+            if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 2000 "{{Folder}}/$kind" | head -n 1)"; fi
         done
         """.ReplaceLineEndings("\n"),
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));

@@ -33,6 +33,9 @@ public enum EtcdFindingId
     /// <summary>The addition, removal, repair or change of a member was interrupted or is still running.</summary>
     MemberChangeUnfinished,
 
+    /// <summary>A migration to new hosts was paused or interrupted, or is still running.</summary>
+    MigrationUnfinished,
+
     /// <summary>The member does not respond, and EtcdHa could not find out why.</summary>
     MemberUnreachable,
 

@@ -15,7 +15,7 @@ internal static partial class CoreFolders
         "Host", "Cluster", "Staging", "Engine",
         "Features/Preflight", "Features/Backup", "Features/Install", "Features/ControlPlane", "Features/Certificates", "Features/CaRotation",
         "Features/Maintenance", "Features/Uninstall", "Features/Membership", "Features/Upgrade", "Features/Restore", "Features/Import",
-        "Features/Status",
+        "Features/Migration", "Features/Status",
     ];
 
     private static readonly string Core = Path.Combine(BuiltModule.Root, "src/EtcdHa.Core");

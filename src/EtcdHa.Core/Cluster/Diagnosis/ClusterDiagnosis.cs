@@ -43,6 +43,13 @@ internal static class ClusterDiagnosis
             .. BackupFindings.Of(advice),
             .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];
+        if (UnfinishedFindings.OfMigration(advice) is { } migration)
+        {
+            // During a migration, the member list differs from the topology on purpose.
+            findings =
+                [migration, .. findings.Where(f => f.Id is not (EtcdFindingId.MemberNotInTopology or EtcdFindingId.MemberNotInCluster))];
+        }
+
         return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }
 

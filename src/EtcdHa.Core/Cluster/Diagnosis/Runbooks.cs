@@ -11,6 +11,7 @@ internal static class Runbooks
         LocalStateStale => "TakeOverCluster",
         QuorumLost or QuorumUnknown or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         UpgradeUnfinished => "UpgradeRollback",
+        MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",
         MemberChangeUnfinished or MemberNotJoined or MemberNotInCluster or MemberNotInTopology => "AddRemoveMember",
         MemberUnreachable or MemberDataLost or HostInOtherCluster or DataInconsistent => "ReplaceHost",

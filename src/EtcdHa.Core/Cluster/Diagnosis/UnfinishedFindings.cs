@@ -50,6 +50,35 @@ internal static partial class UnfinishedFindings
                    finish with { Description = "Finish the membership change." });
     }
 
+    /// <summary>Returns null if no migration is unfinished. A finished migration has changed the topology's manager to EtcdHa.</summary>
+    public static EtcdFinding? OfMigration(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        Match? recorded = facts.OwnHosts.Select(h => MigrationCommand().Match(h.Operations.GetValueOrDefault(OperationKind.Migration, "")))
+            .FirstOrDefault(match => match.Success);
+        if (recorded is null || facts.Topology.ManagedBy == EtcdManager.EtcdHa)
+        {
+            return null;
+        }
+
+        string[] members = [.. recorded.Groups["member"].Captures.Select(capture => capture.Value)];
+        EtcdMember[] old = [.. facts.Topology.Members.Where(m => !members.Contains($"{m.Name}={m.Address}"))];
+        Proposal finish = new Proposal("Finish the migration.", "Move-EtcdCluster") { IsPossible = old.All(facts.CanChange) }
+            .With("NewMember", members);
+        Proposal undo = Proposals.Require(
+            finish.With("Undo", true) with { Description = "Undo the migration." },
+            facts.HasQuorum && old.All(m => MemberListRule.Find(facts.Quorum, m) is not null));
+        if (recorded.Groups["more"].Success)
+        {
+            finish = Proposals.Manual("Run Move-EtcdCluster again, with the same members and -KnownClient as before.");
+            undo = Proposals.Require(Proposals.Manual("Run the same command with -Undo."), undo.IsPossible);
+        }
+
+        return advice.Finding(
+            MigrationUnfinished, Warning, null, $"the migration to {string.Join(", ", members)} is unfinished",
+            finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old members"));
+    }
+
     public static IEnumerable<EtcdFinding> OfUpgrade(Advice advice)
     {
         StatusFacts facts = advice.Facts;
@@ -125,6 +154,9 @@ internal static partial class UnfinishedFindings
         + @"|(?<verb>Remove|Repair|Set)-EtcdMember -Member (?<name>[\w.-]+)"
         + @"(?: -Address (?<address>[0-9a-fA-F.:]+)| -NewName (?<new>[\w.-]+))?)$")]
     private static partial Regex MemberChangeCommand();
+
+    [GeneratedRegex(@"^Move-EtcdCluster -NewMember (?:'(?<member>[\w.-]+=[0-9a-fA-F.:]+)'(?:, )?)+(?<more> # with more settings)?$")]
+    private static partial Regex MigrationCommand();
 
     [GeneratedRegex(@"^Update-EtcdCluster -EtcdVersion (?<version>\d+\.\d+\.\d+)(?<down> -Downgrade)?$")]
     private static partial Regex UpgradeCommand();

@@ -59,6 +59,13 @@ internal static class MemberStop
         await MemberRestart.RunStopScriptAsync(session, topology, member, "stop etcd", stop, cancellationToken);
     }
 
+    /// <summary>Reverses <see cref="TakeManifestOutAsync"/>. Does not wait for etcd.</summary>
+    public static async Task PutManifestBackAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        string script = $"{MoveAsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, MemberSteps.ManifestPath)}\n";
+        (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
+    }
+
     /// <summary>
     /// Starts a stopped member by moving its manifest back into the static pod folder. Then waits until the member is healthy, which shows
     /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits. Without a quorum, no
@@ -81,8 +88,7 @@ internal static class MemberStop
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         if (before.Stopped is not null)
         {
-            string script = $"{MoveAsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, manifest.Path)}\n";
-            (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
+            await PutManifestBackAsync(session, cancellationToken);
         }
 
         await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);

@@ -22,6 +22,10 @@ internal static class NextStartRule
             ?? Mismatch(hostName, topology, member, OtherDirectory(topology, host))
             ?? ForceNewCluster(hostName, topology, member, host);
 
+    /// <summary>Like <see cref="Refusal"/>, for a member that kubeadm or systemd manages. Its host may be a Kubernetes node.</summary>
+    public static EtcdHostException? WithOtherManager(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
+        => Refusal(hostName, topology, member, host with { Kubeconfig = null });
+
     /// <summary>
     /// Checks a host before its etcd manifest or data is replaced. Returns an error if the host's kubelet belongs to a Kubernetes node, or
     /// if the data directory is unavailable. Otherwise, returns null.

@@ -261,11 +261,13 @@ internal sealed class QuorumGuard(
     /// would not retry them. If the removal fails, the stopped member is started again.
     /// </summary>
     /// <param name="id">The member's ID, in hex.</param>
+    /// <param name="service">Stops and starts the member if another tool manages it; otherwise null.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
-    public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
+    public async Task<ClusterView> RemoveAsync(
+        EtcdMember member, string id, CancellationToken cancellationToken, IMemberService? service = null)
     {
         (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, member));
-        if (!await StopBeforeRemovalAsync(member, id, removal, cancellationToken))
+        if (!await StopBeforeRemovalAsync(member, id, removal, service, cancellationToken))
         {
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
@@ -283,7 +285,8 @@ internal sealed class QuorumGuard(
             log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
             try
             {
-                await MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
+                await (service is not null ? StartAsync(member, service, cancellationToken)
+                    : MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken));
             }
             catch (EtcdHaException e)
             {
@@ -292,6 +295,17 @@ internal sealed class QuorumGuard(
 
             throw;
         }
+    }
+
+    /// <summary>Starts a stopped member that another tool manages, and waits until it is healthy.</summary>
+    /// <exception cref="EtcdHostException">The errors of <see cref="NextStartRule.WithOtherManager"/>; nothing was changed.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    public async Task StartAsync(EtcdMember member, IMemberService service, CancellationToken cancellationToken)
+    {
+        await RequireAsync([member], NextStartRule.WithOtherManager, cancellationToken);
+        (ClusterView before, long start) = (await _observer.ObserveAsync([], cancellationToken), clock.GetTimestamp());
+        await service.StartAsync(cancellationToken);
+        await WaitUntilHealthyAsync(before, member, start, cancellationToken);
     }
 
     /// <summary>Waits until it is safe to disrupt a member. If the member is the leader, leadership is transferred first.</summary>
@@ -560,7 +574,8 @@ internal sealed class QuorumGuard(
         }
     }
 
-    private async Task<bool> StopBeforeRemovalAsync(EtcdMember member, string id, Disruption removal, CancellationToken cancellationToken)
+    private async Task<bool> StopBeforeRemovalAsync(
+        EtcdMember member, string id, Disruption removal, IMemberService? service, CancellationToken cancellationToken)
     {
         if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
             || found.Id != id)
@@ -572,12 +587,12 @@ internal sealed class QuorumGuard(
         string reason = "";
         try
         {
-            if (QuorumRule.CanStopBeforeRemoval(member, view))
+            if (service is null ? QuorumRule.CanStopBeforeRemoval(member, view) : QuorumRule.CanStopUnmanaged(member, view))
             {
                 HostSession session = await hosts.OpenAsync(member, cancellationToken);
                 await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
-                await MemberStop.TakeManifestOutAsync(
-                    session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken);
+                await (service?.StopAsync(cancellationToken) ?? MemberStop.TakeManifestOutAsync(
+                    session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken));
                 return true;
             }
         }

@@ -57,6 +57,14 @@ internal static class QuorumRule
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
             && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
+    /// <summary>Like <see cref="CanStopBeforeRemoval"/>, for a member that kubeadm or systemd manages.</summary>
+    public static bool CanStopUnmanaged(EtcdMember member, ClusterView view)
+        => view.Hosts.GetValueOrDefault(member.Name) is { DataIds: { } data } host
+            && NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
+            && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
+            && Decide(new Disruption(EtcdQuorumStep.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero).Reason
+                == EnoughHealthyMembers;
+
     // Decides whether to allow, delay or deny an action such as stopping a member. The rules below are tested in order, and the first rule
     // that matches determines the result.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)

@@ -24,7 +24,7 @@ internal static class BootstrapRule
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
-            Auxiliary or ConfigureClients or ScheduleBackups or UninstallCluster or Restore => [],
+            Auxiliary or ConfigureClients or ScheduleBackups or UninstallCluster or Restore or Migrate => [],
             _ => empty,
         };
         if (!facts.IsBootstrapped || (startable.Length < facts.Quorum && !startable.Any(h => CanBootstrap(h, startable))))

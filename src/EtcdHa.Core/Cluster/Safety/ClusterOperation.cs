@@ -50,6 +50,9 @@ internal enum ClusterOperation
     ChangeMember,
 
     Restore,
+
+    /// <summary>A command that moves a read-only cluster to new hosts. It checks etcd's member list itself.</summary>
+    Migrate,
 }
 
 /// <summary>Describes the change that a command is about to make to a cluster, for the safety checks.</summary>
@@ -68,7 +71,7 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// </summary>
     public bool MayAbandonRotation { get; init; }
 
-    /// <summary>Whether the command leaves the members' files and processes alone, and may therefore run on a read-only cluster.</summary>
+    /// <summary>Whether the command may run on a read-only cluster.</summary>
     public bool WorksOnReadOnlyCluster { get; init; }
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);

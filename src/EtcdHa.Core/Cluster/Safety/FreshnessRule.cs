@@ -27,7 +27,7 @@ internal static class FreshnessRule
     {
         string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
         string[] newer = [.. moved, .. Unlisted(facts)];
-        return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
+        return newer.Length > 0 && request.Operation is not (Auxiliary or Stop or Migrate) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
     {
-        Auxiliary or Restore => [],
+        Auxiliary or Restore or Migrate => [],
 
         // For a command that adds, removes, repairs or changes a member, compare only the member names in the topology with etcd's member
         // list. The peer URLs may legitimately differ after an interrupted membership change, so the command itself checks them later.
@@ -181,7 +181,7 @@ internal static class FreshnessRule
 
     private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
     {
-        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore)
+        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore or Migrate)
             || Versions(facts) is not var (running, desired))
         {
             return null;

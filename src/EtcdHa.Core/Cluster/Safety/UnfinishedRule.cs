@@ -124,7 +124,8 @@ internal static class UnfinishedRule
     {
         // An interrupted membership change does not block the four operations below, because the operator needs them to finish or undo the
         // change. Each of these operations checks for itself whether the interrupted change was for the member that the operation targets.
-        if (operation is AddMember or RemoveMember or RepairMember or Restore)
+        // A migration also checks the learners itself.
+        if (operation is AddMember or RemoveMember or RepairMember or Restore or Migrate)
         {
             return null;
         }

@@ -27,6 +27,12 @@ internal sealed class ApiServerUpdate(
     /// <summary>Whether to restart the API server even if the etcd endpoints in its manifest are already correct.</summary>
     public bool AlwaysRestarts { get; init; }
 
+    /// <summary>
+    /// The exact endpoints to set, for a migration. The API server then keeps its certificate files, wherever they are. If null, the
+    /// endpoints are the members' client URLs.
+    /// </summary>
+    public IReadOnlyList<string>? Endpoints { get; init; }
+
     public bool Restarts => IsDue || AlwaysRestarts;
 
     private bool IsPlainRestart => Restarts && !IsDue;
@@ -44,7 +50,7 @@ internal sealed class ApiServerUpdate(
     {
         (server.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
             await ControlPlaneInspector.InspectApiServerAsync(Session, topology, cancellationToken);
-        await client.ObserveAsync(cancellationToken, mustBeOurs: true);
+        await client.ObserveAsync(cancellationToken, mustBeOurs: Endpoints is null);
         if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
         {
             throw Refused(EtcdError.ApiServerUsesOtherEtcd, string.Join(", ", Found.Manifest!.Servers), topology);
@@ -55,8 +61,10 @@ internal sealed class ApiServerUpdate(
             throw Refused(EtcdError.ApiServerKubeletStopped);
         }
 
-        IReadOnlyList<string> endpoints = topology.ClientUrls();
-        _desired = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
+        IReadOnlyList<string> endpoints = Endpoints ?? topology.ClientUrls();
+        bool isCurrent = Endpoints?.SequenceEqual(Found.Manifest!.Servers)
+            ?? rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok);
+        _desired = isCurrent ? Found.Text
             : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
                 ?? throw Refused(EtcdError.ApiServerManifestUnsupported, HostApiServer.Path, string.Join(',', endpoints));
         if (IsPlainRestart)
@@ -97,7 +105,7 @@ internal sealed class ApiServerUpdate(
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);
-        IReadOnlyList<EtcdStepResult> files = await client.PlaceAsync(staged, cancellationToken);
+        IReadOnlyList<EtcdStepResult> files = Endpoints is null ? await client.PlaceAsync(staged, cancellationToken) : [];
         EtcdStepResult[] manifest = IsDue ? await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken)
             : IsPlainRestart ? await server.RestartAsync(cancellationToken)
             : [];

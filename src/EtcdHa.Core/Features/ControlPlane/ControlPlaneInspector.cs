@@ -52,6 +52,13 @@ internal static class ControlPlaneInspector
     public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
         r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
 
+    /// <summary>Checks whether any of the endpoints, as resolved on the session's host, is the client port of a member.</summary>
+    public static async Task<bool> UsesAnyAsync(
+        HostSession session, EtcdTopology topology, IReadOnlyList<string> endpoints, CancellationToken cancellationToken)
+        => endpoints.Count > 0 && ExternalEndpoints.Compare(
+            Row(topology, session.HostName, EtcdExternalSource.Manifest), endpoints,
+            await AddressesAsync(session, topology, endpoints, cancellationToken)).Any(row => row.State == EtcdExternalState.Ok);
+
     /// <summary>Compares the etcd endpoints in kubeadm's ClusterConfiguration with the topology's members.</summary>
     /// <param name="source">The name under which error messages refer to the ClusterConfiguration.</param>
     /// <exception cref="EtcdTopologyException">See <see cref="ObservedExternalEtcd.Read"/>.</exception>

@@ -13,6 +13,7 @@ internal sealed class KubeadmConfigMap
     public const string Name = "configmap kubeadm-config -n kube-system";
 
     private const string Field = "ClusterConfiguration";
+    private const string PreviousAnnotation = "etcdha/configuration-before-migration";
     private const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
 
     private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(30);
@@ -29,7 +30,28 @@ internal sealed class KubeadmConfigMap
         $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
         answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
 
+    /// <summary>The query for whether kubeadm has set up the host as a control plane node.</summary>
+    public static HostQuery<bool> HasAdminConfig { get; } =
+        new("[ ! -e /etc/kubernetes/admin.conf ] || echo 'admin|yes'", answer => answer.Value("admin") is not null);
+
     public string Text => (string)_object["data"]![Field]!;
+
+    /// <summary>The ClusterConfiguration from before a migration; null if none was saved.</summary>
+    public string? PreviousText => (string?)_object["metadata"]?["annotations"]?[PreviousAnnotation];
+
+    /// <summary>Returns a copy that saves <paramref name="text"/> in an annotation when it is written. Null removes it.</summary>
+    public KubeadmConfigMap WithPreviousText(string? text)
+    {
+        JsonNode changed = _object.DeepClone();
+        JsonObject annotations = (changed["metadata"]!["annotations"] ??= new JsonObject()).AsObject();
+        annotations.Remove(PreviousAnnotation);
+        if (text is not null)
+        {
+            annotations[PreviousAnnotation] = text;
+        }
+
+        return new(changed);
+    }
 
     /// <summary>
     /// Replaces the ClusterConfiguration in the kubeadm-config ConfigMap atomically, and returns whether the write succeeded. The

@@ -144,7 +144,11 @@ internal sealed record ObservedHost(
             .. BootstrapFlags.Names, .. EtcdUrls.Flags, .. CertificatePaths.Flags.Values, "peer-trusted-ca-file", "name", "data-dir",
             WalVolume.Flag, EtcdQuota.Flag,
         ];
-        string image = EtcdImage.For(Unknown with { KubernetesVersion = KubernetesReleases.NewestVersion, ImageTag = etcdVersion });
+        string image = EtcdImage.For(Unknown with
+        {
+            KubernetesVersion = KubernetesReleases.NewestVersion,
+            ImageTag = etcdVersion is null ? null : $"{etcdVersion}-0",
+        });
         string command = string.Join(
             ", ", flags.Where(flag => Settings[flag] is not null).Select(flag => YamlText.Quoted($"--{flag}={Settings[flag]}")));
         return $$"""

@@ -14,7 +14,6 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Membership;
 
@@ -104,7 +103,11 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task RequireMovableAsync(string id, CancellationToken cancellationToken)
     {
         await RequireSameHostAsync(id, cancellationToken);
-        await RequireReachableAsync(cancellationToken);
+        await context.ForEachHostAsync(
+            Topology.Members.Where(m => m.Name != Member.Name),
+            async (other, token) => await ReachabilityCheck.RequireAsync(
+                await context.Hosts.OpenAsync(other, token), other, [(Member, Member.EffectivePeerPort(Topology))], token),
+            cancellationToken);
     }
 
     public Task RequireSafeRemovalAsync(CancellationToken cancellationToken)
@@ -298,14 +301,15 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>
-    /// Writes the new member list to the other members' kubeadmcfg.yaml, in the staging folder and on their hosts. No member needs a
+    /// Writes the new member list to the given members' kubeadmcfg.yaml, in the staging folder and on their hosts. No member needs a
     /// restart, because etcd reads the member list in its manifest only at its first start.
     /// </summary>
-    public async Task UpdateConfigsAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public static async Task UpdateConfigsAsync(
+        ClusterContext context, EtcdTopology topology, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         StagedTopology.Write(topology, context.StagingPath);
         await context.With(context.Events with { HostFailed = WarnNotUpdated }).ForEachHostAsync(
-            topology.Members.Where(m => m.Name != Member.Name),
+            members,
             async (other, token) =>
             {
                 string text = KubeadmConfigWriter.Write(topology, other);
@@ -352,31 +356,6 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         {
             throw new EtcdHostException(EtcdError.MemberStopped, session.HostName, Member) { Subject = Member };
         }
-    }
-
-    // Tests whether the hosts of all other members can reach this member's peer port at its new IP address. etcd does not listen on that
-    // address yet, so "connection refused" counts as reachable.
-    private Task RequireReachableAsync(CancellationToken cancellationToken)
-    {
-        var peerEndpoint = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
-        string script = HostQuery.Join([ReachabilityCheck.Script([(peerEndpoint.Member, peerEndpoint.Port)])], mayFail: true);
-        return context.ForEachHostAsync(
-            Topology.Members.Where(m => m.Name != Member.Name),
-            async (other, token) =>
-            {
-                HostSession session = await context.Hosts.OpenAsync(other, token);
-                RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult reachability = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [peerEndpoint]).Single();
-                if (reachability.Severity == EtcdCheckSeverity.Error)
-                {
-                    throw new EtcdHostException(
-                        EtcdError.PreflightFailed, session.HostName, $"{reachability.Finding}. {reachability.Remedy}")
-                    {
-                        Subject = other,
-                    };
-                }
-            },
-            cancellationToken);
     }
 
     private async Task RequireVersionAsync(CancellationToken cancellationToken)

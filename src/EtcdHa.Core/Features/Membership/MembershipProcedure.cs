@@ -8,7 +8,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>The base class of the procedures that add, remove or change one member. Provides the phases that they share.</summary>
+/// <summary>The base class of the procedures that add, remove or change members. Provides the phases that they share.</summary>
 internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
 {
     private readonly long _start = context.Clock.GetTimestamp();
@@ -111,7 +111,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     private async Task UpdateTopologyAsync(
         ClusterMembership changed, EtcdTopology desired, IEnumerable<string?> warnings, CancellationToken cancellationToken)
     {
-        await changed.UpdateConfigsAsync(desired, cancellationToken);
+        await ClusterMembership.UpdateConfigsAsync(
+            Context, desired, desired.Members.Where(m => m.Name != changed.Member.Name), cancellationToken);
         TopologyRecorder.RecordInFile(
             changed.Topology, Context.StagingPath, file => file.WithMemberOf(desired, changed.Member), Context.Events.Warning);
         Topology = desired;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
 
@@ -23,6 +24,25 @@ internal static class ReachabilityCheck
         {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
         wait
         """.ReplaceLineEndings("\n");
+
+    /// <summary>Requires that a host can reach ports on which etcd may not listen yet. "Connection refused" counts as reachable.</summary>
+    /// <param name="from">The name and the address of the session's host.</param>
+    /// <exception cref="EtcdHostException"><c>PreflightFailed</c>.</exception>
+    public static async Task RequireAsync(
+        HostSession session, EtcdMember from, IReadOnlyList<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
+    {
+        RemoteOutput output = await session.RunAsync(
+            "test a connection", HostQuery.Join([Script(endpoints)], mayFail: true), TimeSpan.FromSeconds(30), cancellationToken);
+        IEnumerable<ReachableEndpoint> closed = endpoints.Select(e => new ReachableEndpoint(e.Member, e.Port, IsListening: false));
+        if (Evaluate(output.ThrowIfFailed().Answer, from, closed)
+            .FirstOrDefault(result => result.Severity == EtcdCheckSeverity.Error) is { } failure)
+        {
+            throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{failure.Finding}. {failure.Remedy}")
+            {
+                Subject = from,
+            };
+        }
+    }
 
     private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
 

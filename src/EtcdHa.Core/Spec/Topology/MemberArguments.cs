@@ -38,15 +38,11 @@ internal static class MemberArguments
     {
         Address = address,
         ExtraArgs = [.. member.ExtraArgs.Select(a => new EtcdNameValue(a.Name, EtcdUrls.WithHost(a.Value, member.Address, address)))],
-        Patches =
-        [
-            .. member.Patches.Select(patch => patch with
-            {
-                Content = Regex.Replace(
-                    patch.Content, $@"(?<![\w.:]){Regex.Escape(member.Address)}(?![\w.])", address, RegexOptions.CultureInvariant),
-            }),
-        ],
+        Patches = [.. member.Patches.Select(patch => patch with { Content = AddressOf(member).Replace(patch.Content, address) })],
     };
+
+    /// <summary>Checks whether a text, such as a flag's value or a patch, contains the member's IP address.</summary>
+    public static bool IsMentionedIn(this EtcdMember member, string text) => AddressOf(member).IsMatch(text);
 
     /// <summary>
     /// Returns a member's extra etcd arguments, in the same order as in the kubeadm HA etcd guide. If the topology has an
@@ -83,4 +79,7 @@ internal static class MemberArguments
 
         EtcdNameValue GivenOr(string flag, string generated) => new(flag, member.ExtraValue(topology, flag) ?? generated);
     }
+
+    private static Regex AddressOf(EtcdMember member)
+        => new($@"(?<![\w.:]){Regex.Escape(member.Address)}(?![\w.])", RegexOptions.CultureInvariant);
 }

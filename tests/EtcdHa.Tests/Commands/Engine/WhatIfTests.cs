@@ -77,7 +77,7 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
     {
-        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
+        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
         string[] asking = All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
         Assert.Equal(

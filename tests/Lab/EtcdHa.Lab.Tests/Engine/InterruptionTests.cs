@@ -12,12 +12,15 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposable
 {
-    private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts(4) : [];
+    private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts(5) : [];
     private readonly List<string> _keys = [];
     private OperatorFolder _folder = null!;
 
     // The number of verbose lines after the start of a phase.
     private int[] _moments = [0, 1, 5];
+
+    // The host whose etcdctl the test uses. It is the first host, until a migration stops that host's member.
+    private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
 
     [LabFact]
     [Soak]
@@ -221,6 +224,27 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     [LabFact]
     [Soak]
+    public void An_interrupted_migration_and_its_undo_resume()
+    {
+        using var cluster = new StackedCluster(clusters.Reset());
+        _folder = cluster.Folder.Copy("-copy");
+        const string OneMember = "Move-EtcdCluster -NewMember infra2=10.0.0.8";
+        _folder.Succeed($"T | {OneMember} -KeepOldMembers");
+
+        Interrupt($"{OneMember} -Undo", Write);
+        cluster.RequireApiServersUse(StackedCluster.Local);
+        Assert.Equal(2, Voters());
+        Interrupt(StackedCluster.Move, Write, "MigrationNotNeeded");
+
+        cluster.RequireApiServersUse(StackedCluster.External);
+        Assert.Equal(3, Voters());
+        Assert.DoesNotContain("local", cluster.Configuration, StringComparison.Ordinal);
+        Assert.All(cluster.Old, host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member"));
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
     public void An_interrupted_uninstall_resumes()
     {
         Build();
@@ -258,7 +282,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     private void Write()
     {
         _keys.Add($"acknowledged-{_keys.Count:000}");
-        _hosts[0].Ctl($"for try in $(seq 60); do ctl put {_keys[^1]} yes && exit 0; sleep 0.5; done; exit 1");
+        Witness.Ctl($"for try in $(seq 60); do ctl put {_keys[^1]} yes && exit 0; sleep 0.5; done; exit 1");
     }
 
     // The watched members must accept writes throughout.
@@ -329,7 +353,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Healthy, member.State));
         Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Consistent, row.State));
-        Assert.Equal(_keys, _hosts[0].Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Equal(_keys, Witness.Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
         _folder.RequireNoDrift();
     }
 }

@@ -73,7 +73,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         // Where all members serve there is nothing to repair, restore or start and no alarm, with one version nothing to go back to, without an API server none to
         // update: that is asked where there is (MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests).
         // -WhatIf checks the host of a new member and the new address of a member that moves (MembershipTests).
-        string[] elsewhere = ["Add-EtcdMember", "Clear-EtcdAlarm", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdExternalConfig"];
+        // A migration needs a cluster that another tool manages (MigrationTests).
+        string[] elsewhere = ["Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdExternalConfig"];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
         // What an interrupted run left is cleaned up by the next one that changes something, or would: not by one that only says what it would do.

@@ -68,6 +68,25 @@ internal sealed class HandBuiltCluster
         Parallel.ForEach(Hosts, host => host.Settle());
     }
 
+    /// <summary>Replaces the static pods with the systemd service etcd-member. Disposing the result removes the services.</summary>
+    public IDisposable RunAsService()
+    {
+        Parallel.ForEach(Hosts, host => host.Root("cp /proc/$(pgrep -x etcd)/exe /run/etcd"));
+        Stop("""
+            systemctl stop kubelet
+            mv /etc/kubernetes/pki/etcd /etc/etcd; rm -r /etc/kubernetes/pki /etc/etcd/healthcheck-client.* /home/ubuntu/kubeadmcfg.yaml
+            sed -n 's,/etc/kubernetes/pki/etcd,/etc/etcd,; s/^    - --//p' $m |
+                awk -F= '{ name = toupper($1); gsub("-", "_", name); print "ETCD_" name substr($0, length($1) + 1) }' > /etc/etcd/env
+            mkdir /var/lib/etcd/bin; mv /run/etcd /var/lib/etcd/bin/etcd
+            printf '%s\n' '[Service]' EnvironmentFile=/etc/etcd/env ExecStart=/var/lib/etcd/bin/etcd Restart=always \
+                '[Install]' WantedBy=multi-user.target > /etc/systemd/system/etcd-member.service
+            systemctl daemon-reload; systemctl enable --now etcd-member
+            """);
+        Parallel.ForEach(Hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -q true; do sleep 0.2; done"));
+        return new PlantedFault(() => Parallel.ForEach(Hosts, host => host.Root(
+            "systemctl disable --now etcd-member; rm -rf /etc/etcd /etc/systemd/system/etcd-member.*; systemctl daemon-reload; systemctl start kubelet")));
+    }
+
     /// <summary>Runs a backup, a renewal, a repair, an upgrade and a restore. Each may change only what it was asked to change.</summary>
     public void RequireLifecycle(OperatorFolder folder, bool renews = true, string wipe = "")
     {

@@ -198,19 +198,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     public void F19_etcd_under_systemd_is_imported_read_only()
     {
         var cluster = new HandBuiltCluster(clusters);
-        using IDisposable units = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root(
-            "systemctl stop etcd-member || :; rm -rf /etc/etcd /run/etcd; systemctl start kubelet")));
-        Parallel.ForEach(cluster.Hosts, host => host.Root("cp /proc/$(pgrep -x etcd)/exe /run/etcd"));
-        cluster.Stop("""
-            systemctl stop kubelet
-            mv /etc/kubernetes/pki/etcd /etc/etcd; rm -r /etc/kubernetes/pki /etc/etcd/healthcheck-client.* /home/ubuntu/kubeadmcfg.yaml
-            sed -n 's,/etc/kubernetes/pki/etcd,/etc/etcd,; s/^    - --//p' $m |
-                awk -F= '{ name = toupper($1); gsub("-", "_", name); print "ETCD_" name substr($0, length($1) + 1) }' > /etc/etcd/env
-            mkdir /var/lib/etcd/bin; mv /run/etcd /var/lib/etcd/bin/etcd
-            systemd-run --collect --unit etcd-member -p EnvironmentFile=/etc/etcd/env /var/lib/etcd/bin/etcd
-            """);
-        Parallel.ForEach(cluster.Hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -q true; do sleep 0.2; done"));
-
+        using IDisposable units = cluster.RunAsService();
         using OperatorFolder folder = cluster.Import("");
 
         RequireReadOnly(folder, "systemd");

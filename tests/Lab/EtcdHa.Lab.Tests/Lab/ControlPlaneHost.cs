@@ -8,8 +8,8 @@ internal static class ControlPlaneHost
     private const string Prepare = "/usr/lib/etcdha-lab/import-images control-plane";
 
     /// <summary>Runs <c>kubeadm init</c>, including its checks of the external etcd.</summary>
-    /// <param name="host">The host, which already has the etcd client files.</param>
-    /// <param name="configuration">The ClusterConfiguration that New-EtcdExternalConfig wrote.</param>
+    /// <param name="host">The host. For external etcd, it must already have the etcd client files.</param>
+    /// <param name="configuration">The ClusterConfiguration.</param>
     public static void KubeadmInit(this LabHost host, string configuration)
     {
         host.Write("/root/kubeadm-config.yaml", configuration);

@@ -7,6 +7,9 @@ internal static class HostChangingCommands
     /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
     private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdReport", "Import-EtcdCluster"];
 
+    /// <summary>Cmdlets that refuse every cluster that EtcdHa manages. MigrationTests covers them.</summary>
+    private static readonly string[] ReadOnlyClustersOnly = ["Move-EtcdCluster"];
+
     // $member is the member that the situation is about. The lab's last host is spare. ./plan.json and ./snapshot.db come from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
     {
@@ -45,14 +48,14 @@ internal static class HostChangingCommands
         ["Update-EtcdExternalConfig"] = "T | Update-EtcdExternalConfig",
     };
 
-    /// <summary>The names of the module's cmdlets that change a host, sorted.</summary>
+    /// <summary>The names of the module's cmdlets that change the hosts of a cluster that EtcdHa manages, sorted.</summary>
     public static IEnumerable<string> Names()
     {
         using var session = new LabSession();
         return session.Run("""
             Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
                 ForEach-Object Name
-            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Order();
+            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Except(ReadOnlyClustersOnly).Order();
     }
 
     /// <summary>Saves the plan and the snapshot that some rows need, while the cluster is healthy.</summary>

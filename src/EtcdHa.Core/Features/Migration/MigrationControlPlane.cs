@@ -1,0 +1,258 @@
+using System.Net;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.CaRotation;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Migration;
+
+/// <summary>Points the API servers and kubeadm's configuration at the new members of a migration, or back at the old members.</summary>
+internal sealed class MigrationControlPlane : IAsyncDisposable
+{
+    // Identifies a running host. Containers share the kernel's boot ID, so the network namespace is part of the identity.
+    private static readonly HostQuery<string?> HostId = new(
+        """printf 'host|%s %s\n' "$(cat /proc/sys/kernel/random/boot_id)" "$(readlink /proc/self/ns/net)" """, a => a.Value("host"));
+
+    private readonly ClusterContext _context;
+    private readonly MigrationTopologies _topologies;
+    private readonly bool _isUndo;
+    private readonly ControlPlaneHosts _hosts;
+    private List<Server> _servers = [];
+    private bool _isConfigDue;
+
+    public MigrationControlPlane(ClusterContext context, MigrationTopologies topologies, bool isUndo)
+    {
+        (_topologies, _isUndo) = (topologies, isUndo);
+        _context = context.With(topologies.With(isUndo ? topologies.Old : topologies.New));
+        _hosts = new(_context);
+    }
+
+    /// <summary>The folder of the API servers' etcd client certificate; null if there is no API server.</summary>
+    public string? CertificatesDirectory => _servers is [{ Manifest: var manifest }, ..]
+        && manifest[ApiServerManifest.CertFileFlag] is { } file && file.EndsWith("/apiserver-etcd-client.crt", StringComparison.Ordinal)
+            ? UnixPath.Parent(file) : null;
+
+    /// <summary>The sentence to append to the plan's summary if the only API server must restart; otherwise empty.</summary>
+    public string OutageNotice => _servers.Any(s => s.Update.IsDue) ? Rollout.OutageNotice : "";
+
+    public Phase[] Phases =>
+    [
+        new("update-api-servers", $"Point the API servers at the {(_isUndo ? "old" : "new")} members, one at a time")
+        {
+            Preconditions = _isUndo ? [] : [RequireClientPortsAsync],
+            Pending =
+            [
+                .. _servers.Where(s => s.Update.IsDue).Select(s => new EtcdPhaseChange(
+                    s.Update.HostName, $"set --etcd-servers={string.Join(',', s.Update.Endpoints!)}, and restart the API server")),
+            ],
+            Apply = UpdateServersAsync,
+
+            // After an interruption, an API server can have the new manifest and still be running with the old one.
+            Verify = _servers.Count > 0 && !_servers.Any(s => s.Update.IsDue) ? WaitForServersAsync : null,
+            IsAlwaysVerified = true,
+        },
+        new("update-kubeadm-config", "Update the etcd section of kubeadm's ClusterConfiguration")
+        {
+            Pending = !_isConfigDue ? []
+                : Change.OnHosts([KubeadmConfigMap.Name], _isUndo ? "restore the etcd section" : "set etcd.external"),
+            Apply = UpdateConfigAsync,
+        },
+    ];
+
+    private ApiServerRollout Rollout => new([.. _servers.Select(s => s.Update)], _context.Settings.HealthTimeout, _context.Clock);
+
+    private EtcdTopology Combined => _topologies.Combined;
+
+    private IReadOnlyList<string> NewEndpoints => _topologies.Destination.ClientUrls();
+
+    /// <summary>Inspects the API servers and kubeadm's configuration. Changes nothing.</summary>
+    /// <exception cref="EtcdHostException">The errors of <see cref="ApiServerUpdate.ObserveAsync"/>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MigrationRefused</c>: kubeadm's configuration cannot be read or edited.</exception>
+    public async Task ObserveAsync(IEnumerable<EtcdSshTarget> targets, CancellationToken cancellationToken)
+    {
+        _servers = [];
+        foreach (EtcdSshTarget target in targets)
+        {
+            _servers.Add(await ObserveAsync(await _hosts.OpenAsync(target, cancellationToken), cancellationToken));
+        }
+
+        // The same host can be listed under a name and under an address.
+        _servers = [.. _servers.DistinctBy(s => s.HostId)];
+        if (await ReadConfigAsync(cancellationToken) is (_, var config))
+        {
+            _isConfigDue = Edit(config) != config.Text;
+        }
+        else if (_servers.Any(s => s.HasAdminConfig) || (Combined.ManagedBy == EtcdManager.Kubeadm && _servers.Count > 0))
+        {
+            // The configuration must be updated, or the next 'kubeadm upgrade' would point the API server at an old member. If an
+            // interrupted run has left no API server ready, the configuration can be read only after the API servers are updated.
+            _isConfigDue = _isUndo || _servers.Any(s => s.IsSwitched) ? true : throw ConfigRefused("read");
+        }
+        else if (Combined.ManagedBy == EtcdManager.Kubeadm && !_isUndo)
+        {
+            throw MigrationErrors.Refused(
+                Combined, "there is no API server through which kubeadm's ClusterConfiguration can be updated",
+                "Add a control plane host to 'controlPlane' in the topology, and do not specify it with -KnownClient.");
+        }
+    }
+
+    public async Task LockAsync(CancellationToken cancellationToken)
+    {
+        foreach (ApiServerUpdate server in _servers.Select(s => s.Update).OrderBy(s => s.HostName, StringComparer.Ordinal))
+        {
+            await server.Session.AcquireLockAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the addresses from which the control plane hosts are connected to etcd.</summary>
+    public async Task<IEnumerable<IPAddress>> AddressesAsync(CancellationToken cancellationToken) => (await Task.WhenAll(_servers.Select(
+        s => s.Update.Session.QueryAsync(ClientConnections.OutgoingQuery(Combined.ClientPort), cancellationToken)))).SelectMany(a => a);
+
+    public ValueTask DisposeAsync() => _hosts.DisposeAsync();
+
+    private async Task<Server> ObserveAsync(ControlPlaneHost host, CancellationToken cancellationToken)
+    {
+        (HostApiServer found, IReadOnlyList<EtcdExternalEndpoint> rows) =
+            await ControlPlaneInspector.InspectApiServerAsync(host.Session, Combined, cancellationToken);
+        IReadOnlyList<string> current = found.Manifest!.Servers;
+        if (!ControlPlaneInspector.UsesMembers(rows))
+        {
+            throw new EtcdHostException(EtcdError.ApiServerUsesOtherEtcd, host.Name, string.Join(", ", current), Combined)
+            {
+                Subject = host.Name,
+            };
+        }
+
+        // An override has the form group/resource#url;url.
+        string[] overrides = [.. (found.Manifest["etcd-servers-overrides"] ?? "").Split(',').SelectMany(o => o.Split('#', ';').Skip(1))];
+        EtcdTopology old = _topologies.With(_topologies.Old);
+        if (!_isUndo && await ControlPlaneInspector.UsesAnyAsync(host.Session, old, overrides, cancellationToken))
+        {
+            throw MigrationErrors.Refused(
+                Combined, $"the API server on {host.Name} has an old member in --etcd-servers-overrides",
+                "Remove that override. It refers to the same cluster as --etcd-servers, so no data is lost.");
+        }
+
+        bool isSwitched = current.Intersect(NewEndpoints).Any();
+        IReadOnlyList<string> endpoints = !_isUndo ? NewEndpoints : !isSwitched ? current
+            : (await SavedValue.EtcdServers.ReadAsync(host.Session, cancellationToken))?.Split(',') ?? _context.Topology.ClientUrls();
+        var update = new ApiServerUpdate(_context.Topology, _context.StagingPath, host.Client, host.ApiServer, _context.Log)
+        {
+            Endpoints = endpoints,
+        };
+        await update.ObserveAsync(mayBeOthers: true, cancellationToken);
+        string id = await host.Session.QueryAsync(HostId, cancellationToken) ?? host.Name;
+        return new(update, host.ApiServer, found.Manifest, isSwitched, id)
+        {
+            HasAdminConfig = await host.Session.QueryAsync(KubeadmConfigMap.HasAdminConfig, cancellationToken),
+        };
+    }
+
+    private Task RequireClientPortsAsync(CancellationToken cancellationToken) => Task.WhenAll(_servers.Select(
+        s => ReachabilityCheck.RequireAsync(
+            s.Update.Session, new(s.Update.HostName, s.Manifest["advertise-address"] ?? "the API server"),
+            [.. _topologies.New.Select(member => (member, member.EffectiveClientPort(Combined)))], cancellationToken)));
+
+    private async Task WaitForServersAsync(CancellationToken cancellationToken)
+    {
+        foreach (Server server in _servers)
+        {
+            await server.Host.RequireReadyAsync([], cancellationToken);
+        }
+    }
+
+    private Task UpdateServersAsync(CancellationToken cancellationToken) => Rollout.RunAsync(
+        [.. _servers.Select(s => s.Update).OrderBy(update => update.IsDue)],
+        update => update.IsDue,
+        async update =>
+        {
+            _context.Events.Progress(null, $"Updating the API server on {update.HostName}");
+            if (_servers.First(s => s.Update == update) is { IsSwitched: false } server && !_isUndo)
+            {
+                await SavedValue.EtcdServers.WriteAsync(update.Session, string.Join(',', server.Manifest.Servers), cancellationToken);
+            }
+
+            await update.ObserveAsync(mayBeOthers: true, cancellationToken);
+            _context.Events.Detail(await update.RunAsync(_topologies.New[0], cancellationToken));
+        },
+        cancellationToken);
+
+    // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
+    private async Task UpdateConfigAsync(CancellationToken cancellationToken)
+    {
+        Poll poll = _context.StartPoll(_context.Settings.HealthTimeout);
+        do
+        {
+            if (await ReadConfigAsync(cancellationToken) is (var session, var config))
+            {
+                if (Edit(config) is var desired && desired == config.Text)
+                {
+                    return;
+                }
+
+                string? previous = _isUndo ? null : IsSwitched(config) ? config.PreviousText : config.Text;
+                await config.WithPreviousText(previous).WriteAsync(session, desired, cancellationToken);
+            }
+        }
+        while (await poll.NextAsync(cancellationToken));
+        throw ConfigRefused("written");
+    }
+
+    private async Task<(HostSession Session, KubeadmConfigMap Config)?> ReadConfigAsync(CancellationToken cancellationToken)
+    {
+        foreach (HostSession session in _servers.Select(s => s.Update.Session))
+        {
+            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } config)
+            {
+                return (session, config);
+            }
+        }
+
+        return null;
+    }
+
+    private bool IsSwitched(KubeadmConfigMap config) => EndpointsOf(config).Intersect(NewEndpoints).Any();
+
+    private static IReadOnlyList<string> EndpointsOf(KubeadmConfigMap config)
+        => ObservedExternalEtcd.Read(config.Text, KubeadmConfigMap.Name).Endpoints;
+
+    private string Edit(KubeadmConfigMap config)
+    {
+        if (!_isUndo && KubeadmEtcdSection.IsOverridden(config.Text))
+        {
+            throw MigrationErrors.Refused(
+                Combined, "kubeadm's ClusterConfiguration has etcd-servers in apiServer.extraArgs, which would override the new endpoints",
+                $"Run 'kubectl edit {KubeadmConfigMap.Name}', and remove that argument.");
+        }
+
+        ApiServerManifest manifest = _servers[0].Manifest;
+        string? text = _isUndo && !IsSwitched(config) ? config.Text
+            : _isUndo ? config.PreviousText is { } previous ? KubeadmEtcdSection.CopyFrom(previous, config.Text) : null
+            : EndpointsOf(config).SequenceEqual(NewEndpoints) ? config.Text
+            : EndpointsOf(config).Count > 0 ? ObservedExternalEtcd.With(config.Text, KubeadmConfigMap.Name, NewEndpoints)
+            : KubeadmEtcdSection.WithExternal(
+                config.Text, NewEndpoints, manifest[ApiServerManifest.CaFileFlag] ?? ExternalConfigWriter.DefaultCaFile,
+                manifest[ApiServerManifest.CertFileFlag] ?? ExternalConfigWriter.DefaultCertFile,
+                manifest[ApiServerManifest.KeyFileFlag] ?? ExternalConfigWriter.DefaultKeyFile);
+        return text ?? throw MigrationErrors.Refused(
+            Combined, "the etcd section of kubeadm's ClusterConfiguration cannot be edited automatically",
+            $"Run 'kubectl edit {KubeadmConfigMap.Name}', and "
+            + (_isUndo ? "restore the previous etcd section." : $"set etcd.external.endpoints to {string.Join(", ", NewEndpoints)}."));
+    }
+
+    private EtcdClusterException ConfigRefused(string verb) => MigrationErrors.Refused(
+        Combined, $"kubeadm's ClusterConfiguration could not be {verb} on any control plane host",
+        $"Make sure that 'sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get {KubeadmConfigMap.Name}' works on one of them.");
+
+    /// <param name="Manifest">The manifest when the plan was made.</param>
+    /// <param name="IsSwitched">Whether that manifest lists a new member.</param>
+    private sealed record Server(ApiServerUpdate Update, ApiServerHost Host, ApiServerManifest Manifest, bool IsSwitched, string HostId)
+    {
+        public required bool HasAdminConfig { get; init; }
+    }
+}

@@ -1,0 +1,133 @@
+using System.Net;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.CaRotation;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Features.Membership;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Migration;
+
+/// <summary>The observation and the phases that a migration and its undo share.</summary>
+internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationState>
+{
+    private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
+
+    protected MigrationProcedureBase(ClusterContext context, IReadOnlyList<EtcdMember> newMembers, bool isUndo)
+        : base(context)
+    {
+        Topologies = MigrationTopologies.Of(context.Topology, newMembers);
+        ControlPlane = new(context, Topologies, isUndo);
+        Combined = context.With(Topologies.Combined);
+    }
+
+    /// <summary>The addresses of the etcd clients that the operator points at the right members.</summary>
+    public IReadOnlyList<IPAddress> KnownClients { get; init; } = [];
+
+    protected MigrationTopologies Topologies { get; }
+
+    protected MigrationControlPlane ControlPlane { get; }
+
+    /// <summary>The context that has the old and the new members.</summary>
+    protected ClusterContext Combined { get; }
+
+    protected override async Task<MigrationState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdQuorum cluster = (await MemberList.ReadAsync(Combined, cancellationToken)).Cluster;
+        if (Topologies.Mismatch(cluster, CommandText.Refresh(Context.Topology, Context.StagingPath)) is { } mismatch)
+        {
+            throw mismatch;
+        }
+
+        OldHost[] old = await Task.WhenAll(Topologies.Old.Select(member => OldHost.InspectAsync(Combined, member, cancellationToken)));
+        IReadOnlyList<EtcdSshTarget> controlPlane = Context.Topology.WithControlPlaneHosts(old
+            .Where(host => host.HasApiServer && !IsKnownClient(host.Member.Address)).Select(host => TargetOf(host.Member))
+            .Where(target => Context.Topology.FindControlPlaneHost(target) is null)).ControlPlaneHosts();
+        IReadOnlyList<string>[] records = await Task.WhenAll(Topologies.Combined.Members.Select(
+            member => OperationRecord.FindAsync(Context.Hosts, [member], OperationKind.Migration, cancellationToken)));
+        MigrationState state = await CheckAsync(
+            new(
+                Topologies, cluster, old, controlPlane,
+                Topologies.Combined.Members.Zip(records).Where(r => r.Second.Count > 0).ToDictionary(r => r.First, r => r.Second[0])),
+            cancellationToken);
+        IEnumerable<EtcdSshTarget?> skipped =
+            Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(TargetOf(m)));
+        await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.HostName) && !skipped.Contains(t)), cancellationToken);
+        return state;
+
+        static EtcdSshTarget TargetOf(EtcdMember member) => member.SshTarget ?? new EtcdSshTarget(member.Address, null, null);
+    }
+
+    /// <summary>Throws if the procedure cannot run in the observed state. Returns the state with any further observations.</summary>
+    protected abstract Task<MigrationState> CheckAsync(MigrationState state, CancellationToken cancellationToken);
+
+    /// <summary>Removes members one at a time. The leader is removed last, so that the leadership moves at most once.</summary>
+    protected async Task RemoveAsync(MigrationState state, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        await RequireNoOtherClientsAsync(state, members, cancellationToken);
+        QuorumGuard guard = Combined.NewQuorumGuard();
+        ClusterView view = await guard.ObserveAsync([], cancellationToken);
+        foreach (EtcdMember member in members.OrderBy(m => view.Find(m) is { } e ? (ClusterView.IsHealthy(e), e.IsLeader) : default))
+        {
+            string id = state.EntryOf(member)!.Id!;
+            Context.Events.Progress(null, $"Removing {member}");
+            OldHost? service = state.OldHosts.FirstOrDefault(host => host.Member == member);
+            Report(member, id, EtcdMembershipStatus.Removed, await guard.RemoveAsync(member, id, cancellationToken, service));
+        }
+    }
+
+    /// <summary>Waits until the members are healthy voters, and verifies that the members of the cluster have the same data.</summary>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    protected async Task RequireHealthyAsync(EtcdTopology topology, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        foreach (EtcdMember member in members)
+        {
+            await For(topology, member).RequireHealthyAsync(cancellationToken);
+        }
+
+        ClusterView view = await Context.With(topology).ObserveAsync([], cancellationToken);
+        await DataComparison.CheckAsync(Context.Etcd, view, Context.Events.Warning, cancellationToken);
+    }
+
+    /// <summary>Requires that no client that this command does not update still uses the members. Skips unreachable hosts.</summary>
+    /// <exception cref="EtcdClusterException"><c>MigrationClientsUnknown</c>.</exception>
+    protected async Task RequireNoOtherClientsAsync(
+        MigrationState state, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        HashSet<IPAddress> known =
+            [.. KnownClients, .. ClientConnections.WorkstationAddresses(), .. await ControlPlane.AddressesAsync(cancellationToken)];
+        List<(string, IPAddress)> seen = [];
+        foreach (EtcdMember member in members)
+        {
+            IReadOnlyList<IPAddress>? connected = await Context.Hosts.TryQueryAsync(
+                member, ClientConnections.Query(member.EffectiveClientPort(Topologies.Combined)), QueryTime, cancellationToken);
+            seen.AddRange((connected ?? []).Where(c => !c.Equals(IPAddress.Parse(member.Address))).Select(client => (member.Name, client)));
+        }
+
+        // An API server that the operator updates may connect through the loopback address, so its command line is checked.
+        List<string> clients = [.. ClientConnections.Unknown(seen, known).Select(client => client.Address.ToString())];
+        foreach (OldHost host in state.OldHosts.Where(host => host.HasApiServer && IsKnownClient(host.Member.Address)))
+        {
+            HostApiServer server = await host.Session.QueryAsync(HostApiServer.Query, cancellationToken);
+            string[] endpoints = [.. server.Processes.SelectMany(p => p.Servers), .. server.Manifest?.Servers ?? []];
+            if (await ControlPlaneInspector.UsesAnyAsync(host.Session, Topologies.With(members), endpoints, cancellationToken))
+            {
+                clients.Add($"the API server on {host.Session.HostName}");
+            }
+        }
+
+        if (clients.Count > 0)
+        {
+            throw new EtcdClusterException(EtcdError.MigrationClientsUnknown, string.Join(", ", members), string.Join(", ", clients))
+            {
+                Subject = Context.Topology,
+            };
+        }
+    }
+
+    protected override ValueTask CloseAsync() => ControlPlane.DisposeAsync();
+
+    private bool IsKnownClient(string host) => IPAddress.TryParse(host, out IPAddress? address) && KnownClients.Contains(address);
+}

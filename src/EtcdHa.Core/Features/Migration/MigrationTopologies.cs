@@ -1,0 +1,75 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Migration;
+
+/// <summary>The topologies of a cluster before, during and after its migration to new hosts.</summary>
+/// <param name="Combined">The old members followed by the new members. The cluster is read-only for other commands.</param>
+internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<EtcdMember> Old, IReadOnlyList<EtcdMember> New)
+{
+    /// <summary>The topology after the migration. The CA key stays in the staging folder.</summary>
+    public EtcdTopology Destination => With(New) with { ManagedBy = EtcdManager.EtcdHa };
+
+    /// <summary>Combines the topology of a read-only cluster with its new members. They inherit the settings that fit any host.</summary>
+    /// <param name="source">The topology. It may already list new members if it was refreshed during the migration.</param>
+    /// <exception cref="EtcdTopologyException">A new member is invalid, or has the name or the address of an old member.</exception>
+    /// <exception cref="EtcdClusterException"><c>MigrationRefused</c>: the topology lists no old member.</exception>
+    public static MigrationTopologies Of(EtcdTopology source, IEnumerable<EtcdMember> newMembers)
+    {
+        EtcdMember[] added = [.. newMembers.Select(TopologyRules.ValidateMember)];
+        EtcdMember[] old = [.. source.Members.Where(m => !added.Any(a => (a.Name, a.Address) == (m.Name, m.Address)))];
+        if (old.Length == 0)
+        {
+            throw MigrationErrors.Refused(source, "-NewMember lists its current members", "Specify new hosts.");
+        }
+
+        ILookup<bool, EtcdNameValue> arguments = source.ExtraArgs.ToLookup(a => ArgumentRules.IsLocation(a.Name) || IsAboutOldHost(a.Value)
+            || (a.Name == WalVolume.Flag && source.ManagedBy == EtcdManager.Systemd));
+        ILookup<bool, EtcdPatch> patches = source.Patches.ToLookup(patch => IsAboutOldHost(patch.Content));
+        EtcdTopology combined = TopologyRules.Validate(source with
+        {
+            CaKeyHost = EtcdTopology.NoCaKeyHost,
+            ExtraArgs = [.. arguments[false]],
+            Patches = [.. patches[false]],
+            Members =
+            [
+                .. old.Select(m => m with
+                {
+                    ExtraArgs = [.. arguments[true].ExceptBy(m.ExtraArgs.Select(a => a.Name), a => a.Name), .. m.ExtraArgs],
+                    Patches = [.. patches[true], .. m.Patches],
+                }),
+                .. added,
+            ],
+        }).Topology;
+        return new(combined, [.. combined.Members.Take(old.Length)], [.. combined.Members.Skip(old.Length)]);
+
+        bool IsAboutOldHost(string text) => old.Any(m => m.IsMentionedIn(text));
+    }
+
+    /// <summary>Returns the topology that has only the given members, in the order of <see cref="Combined"/>.</summary>
+    public EtcdTopology With(IEnumerable<EtcdMember> members) => Combined with { Members = [.. Combined.Members.Intersect(members)] };
+
+    /// <summary>Returns an error if etcd's member list cannot be explained by an interrupted migration; otherwise null.</summary>
+    /// <param name="refresh">The command that updates the topology.</param>
+    public EtcdClusterException? Mismatch(EtcdQuorum cluster, string refresh)
+    {
+        EtcdQuorumMember?[] known = [.. Combined.Members.Select(m => MemberListRule.Find(cluster, m))];
+        bool hasBegun = New.Any(m => MemberListRule.Find(cluster, m) is not null);
+        if (cluster.Members.Except(known).FirstOrDefault() is { } other)
+        {
+            return MigrationErrors.Refused(
+                Combined, $"its member {other.Name} ({string.Join(", ", other.PeerUrls)}) is in neither the topology nor -NewMember",
+                "If an earlier migration added this member, add it to -NewMember. If its host is gone, "
+                + $"run 'etcdctl member remove {other.Id}'. Otherwise, run: {refresh}");
+        }
+
+        string? difference = cluster.ClusterId != (Combined.ClusterId ?? cluster.ClusterId) ? $"the cluster ID is {cluster.ClusterId}"
+            : Old.Select(m => MemberListRule.Find(cluster, m) switch
+            {
+                { IsLearner: true } => $"{m} is a learner",
+                null when !hasBegun => $"{m} is not a member",
+                _ => null,
+            }).FirstOrDefault(text => text is not null);
+        return difference is null ? null : new(EtcdError.MemberListMismatch, Combined, difference, refresh) { Subject = cluster };
+    }
+}

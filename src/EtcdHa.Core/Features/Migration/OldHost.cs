@@ -1,0 +1,105 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Uninstall;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Migration;
+
+/// <summary>The host of a member that a migration replaces. Its kubelet configuration and its certificates are never changed.</summary>
+/// <param name="Unit">The systemd unit that runs etcd; null for a static pod.</param>
+internal sealed record OldHost(ClusterContext Context, EtcdMember Member, HostSession Session, HostEtcd Etcd, string? Unit) : IMemberService
+{
+    /// <summary>Whether an API server runs on the host or has a manifest there.</summary>
+    public bool HasApiServer { get; init; }
+
+    /// <summary>Whether EtcdHa knows how to keep etcd from starting again.</summary>
+    public bool CanStop => Unit is not null || Etcd.Manifest is not null || Etcd.Stopped is not null;
+
+    /// <summary>Whether the member has been stopped, as it is just before its removal.</summary>
+    public bool IsStopped => Unit is null ? Etcd is { Manifest: null, Stopped: not null } : Etcd.Own.Count == 0;
+
+    /// <summary>What <see cref="ClearAsync"/> does, for the plan.</summary>
+    public string ClearAction => Unit is null ? $"move aside the etcd manifest and the data in {Topology.DataDirectory}"
+        : $"disable {Unit}, and move aside the data in {Topology.DataDirectory}";
+
+    private EtcdTopology Topology => Context.Topology;
+
+    public static async Task<OldHost> InspectAsync(ClusterContext context, EtcdMember member, CancellationToken cancellationToken)
+    {
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        HostQuery<HostEtcd> query = HostEtcd.Query(context.Topology, member);
+        HostAnswer answer = await session.QueryAsync([query, HostApiServer.Query], cancellationToken);
+        (HostEtcd etcd, HostApiServer apiServer) = (answer.Of(query), answer.Of(HostApiServer.Query));
+        string? unit = (etcd.Manifest ?? etcd.Stopped) is not null ? null
+            : etcd.Own is [{ } process] ? await session.QueryAsync(UnitOf(process), cancellationToken)
+            : await SavedValue.Unit.ReadAsync(session, cancellationToken);
+        return new(context, member, session, etcd, unit) { HasApiServer = apiServer.Text.Length > 0 || apiServer.Processes.Count > 0 };
+    }
+
+    /// <summary>Saves the name of the unit on the host, because it can be observed only while etcd runs.</summary>
+    public Task SaveUnitAsync(CancellationToken cancellationToken)
+        => Unit is null ? Task.CompletedTask : SavedValue.Unit.WriteAsync(Session, Unit, cancellationToken);
+
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        HostEtcd now = await Session.QueryAsync(HostEtcd.Query(Topology, Member), cancellationToken);
+        await (Unit is null ? MemberStop.TakeManifestOutAsync(Session, Topology, Member, now, mayBeCrashing: false, cancellationToken)
+            : RunAsync("stop etcd", $"systemctl stop -- {PosixShell.Quote(Unit)}\n", cancellationToken));
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Unit is null
+        ? MemberStop.PutManifestBackAsync(Session, cancellationToken)
+        : RunAsync("start etcd", $"systemctl start --no-block -- {PosixShell.Quote(Unit)}\n", cancellationToken);
+
+    /// <summary>Keeps the removed member from starting again, and renames its data.</summary>
+    /// <param name="cluster">The current member list.</param>
+    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>, <c>EtcdStopTimeout</c>.</exception>
+    public async Task ClearAsync(EtcdQuorum cluster, CancellationToken cancellationToken)
+    {
+        if (Etcd.DataIds is { } ids && cluster.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
+        {
+            throw new EtcdHostException(EtcdError.HostDataInUse, Session.HostName, still.Name) { Subject = still };
+        }
+
+        if (Unit is not null)
+        {
+            // Another unit or a configuration management tool can start a disabled unit. Without its data, etcd would then bootstrap an
+            // empty cluster. The condition prevents that.
+            string condition = $"ConditionPathExists={UnixPath.Join(Topology.DataDirectory, "member")}";
+            await RunAsync("disable etcd", $"""
+                unit={PosixShell.Quote(Unit)}
+                mkdir -p "/etc/systemd/system/$unit.d"
+                printf '%s\n' '[Unit]' {PosixShell.Quote(condition)} > "/etc/systemd/system/$unit.d/90-etcdha-migrated.conf"
+                sync "/etc/systemd/system/$unit.d/90-etcdha-migrated.conf"
+                systemctl daemon-reload
+                [ "$(systemctl is-enabled -- "$unit" 2>/dev/null)" != enabled ] || systemctl disable --quiet -- "$unit"
+                [ "$(systemctl show -p LoadState -- "$unit")" != LoadState=loaded ] || systemctl stop -- "$unit"
+
+                """, cancellationToken);
+        }
+
+        MemberState state = await Session.QueryAsync(
+            MemberState.Query(Topology, Member, KubeletOptions.Of(Topology, Member)), cancellationToken);
+        await MemberRemover.RemoveAsync(
+            Session, Topology, state, Context.Settings.StopTimeout, Context.Log, cancellationToken, onlyData: true);
+    }
+
+    // The unit counts only if etcd is its main process. Otherwise, the unit could be a container runtime or a process supervisor.
+    private static HostQuery<string?> UnitOf(EtcdProcess process) => new(
+        string.Create(CultureInfo.InvariantCulture, $"""
+            unit=$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' /proc/{process.Id}/cgroup 2>/dev/null | head -n 1)
+            if [ -n "$unit" ] && [ "$(systemctl show -p MainPID -- "$unit")" = MainPID={process.Id} ]; then
+                printf 'etcd-unit|%s\n' "$unit"
+            fi
+            """).ReplaceLineEndings("\n"),
+        answer => answer.Value("etcd-unit"));
+
+    private async Task RunAsync(string what, string script, CancellationToken cancellationToken)
+        => (await Session.ChangeAsync(what, script.ReplaceLineEndings("\n"), 2 * Context.Settings.StopTimeout, cancellationToken))
+            .ThrowIfFailed();
+}

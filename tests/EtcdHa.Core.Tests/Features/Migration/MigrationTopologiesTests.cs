@@ -1,0 +1,75 @@
+using EtcdHa.Core.Features.Migration;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Tests.Features.Migration;
+
+public sealed class MigrationTopologiesTests
+{
+    private static readonly EtcdMember[] Added = [new("new0=10.0.1.1"), new("new1=10.0.1.2")];
+
+    private static readonly EtcdTopology Stacked = new()
+    {
+        KubernetesVersion = "v1.33.1",
+        ManagedBy = EtcdManager.Kubeadm,
+        ClusterId = "c1",
+        CaKeyHost = "cp0",
+        Members = [new("cp0=10.0.0.1"), new("cp1=10.0.0.2")],
+    };
+
+    [Fact]
+    public void New_members_inherit_shared_flags_but_not_the_listeners_of_an_old_host()
+    {
+        EtcdNameValue[] listeners = [new("listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379"), new("listen-metrics-urls=http://10.0.0.1:2381")];
+        EtcdTopology source = Stacked with { Members = [Stacked.Members[0]], ExtraArgs = [new("max-wals=7"), .. listeners] };
+
+        var topologies = MigrationTopologies.Of(source, Added);
+
+        Assert.Equal(listeners, topologies.Old[0].ExtraArgs);
+        Assert.Equal([new("max-wals=7")], topologies.Destination.ExtraArgs);
+        Assert.Equal((EtcdManager.EtcdHa, "none", "c1"), (topologies.Destination.ManagedBy, topologies.Destination.CaKeyHost, topologies.Destination.ClusterId));
+        Assert.Equal(EtcdManager.Kubeadm, topologies.Combined.ManagedBy);
+    }
+
+    [Fact]
+    public void A_topology_that_was_refreshed_during_the_migration_has_the_same_old_members()
+        => Assert.Equal(Stacked.Members, MigrationTopologies.Of(Stacked with { Members = [.. Stacked.Members, Added[0]] }, Added).Old);
+
+    [Theory]
+    [InlineData("cp0=10.0.1.1")]
+    [InlineData("new0=10.0.0.1")]
+    [InlineData("new0")]
+    public void A_new_member_needs_its_own_name_and_address(string member)
+        => Assert.Throws<EtcdTopologyException>(() => MigrationTopologies.Of(Stacked, [new(member)]));
+
+    [Theory]
+    [InlineData("cp0 cp1", null)]
+    [InlineData("cp0 cp1 new0*", null)]
+    [InlineData("cp1 new0 new1", null)]
+    [InlineData("new0 new1", null)]
+    [InlineData("cp0", EtcdError.MemberListMismatch)]
+    [InlineData("cp0 cp1*", EtcdError.MemberListMismatch)]
+    [InlineData("cp0 cp1 stranger", EtcdError.MigrationRefused)]
+    public void The_member_list_must_be_a_stage_of_the_migration(string listed, object? error)
+    {
+        var topologies = MigrationTopologies.Of(Stacked, Added);
+        var cluster = new EtcdQuorum
+        {
+            Topology = topologies.Combined,
+            ClusterId = "c1",
+            IsMemberListKnown = true,
+            Members = [.. listed.Split(' ').Select(Entry)],
+        };
+
+        Assert.Equal(error, topologies.Mismatch(cluster, "refresh")?.Id);
+        Assert.NotNull(topologies.Mismatch(cluster with { ClusterId = "other" }, "refresh"));
+
+        // A star marks a learner.
+        EtcdQuorumMember Entry(string name) => new()
+        {
+            Name = name,
+            IsLearner = name.EndsWith('*'),
+            ServingState = EtcdServingState.Serving,
+            PeerUrls = [topologies.Combined.Members.FirstOrDefault(m => m.Name == name.TrimEnd('*'))?.PeerUrl(Stacked) ?? "https://10.9.9.9:2380"],
+        };
+    }
+}
