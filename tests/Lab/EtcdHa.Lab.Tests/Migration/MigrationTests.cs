@@ -67,7 +67,8 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Equal(configuration, cluster.Configuration);
         RunbookTest.RequireCluster(cluster.Old, "yes");
         Assert.All(cluster.New, host => host.Root($"! pgrep -x etcd && test ! -e {MemberData.Manifest} && test ! -e /var/lib/etcd/member"));
-        Assert.Equal(EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);
+        EtcdClusterStatus undone = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.Equal([EtcdFindingId.NoFaultTolerance], undone.Findings.Where(f => f.IsProblem).Select(f => f.Id));
 
         // A second attempt, in which the operator has already removed an old member.
         folder.Succeed($"{Move} -KeepOldMembers");
