@@ -25,6 +25,18 @@ public sealed partial class ShellTextTests
             .Where(file => file.Split('/') is not (["Spec" or "Documents" or "Staging", ..] or ["Transport", "Ssh", ..] or [.., "RunText.cs" or "PlanDocument.cs" or "RecoveryOptions.cs"]))
             .SelectMany(file => File.ReadAllLines(Path.Combine(Core, file)).Where(line => HandQuoted().IsMatch(line)).Select(line => $"{file}: {line.Trim()}")));
 
+    // Queries that run in one round trip share one answer, so a query would read the rows of another query that uses the same name.
+    [Fact]
+    public void Host_queries_use_different_row_names() => Assert.Empty(
+        Sources(Core)
+            .Select(file => (File: file, Text: File.ReadAllText(Path.Combine(Core, file))))
+            .Where(source => source.Text.Contains("HostQuery", StringComparison.Ordinal))
+            .SelectMany(source => RowName().Matches(source.Text).Select(row => (Name: row.Groups[1].Value, source.File)))
+            .Distinct()
+            .GroupBy(row => row.Name, row => row.File)
+            .Where(files => files.Count() > 1)
+            .Select(files => $"{files.Key}: {string.Join(", ", files)}"));
+
     private static string[] Sources(string folder) =>
     [
         .. Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
@@ -32,6 +44,9 @@ public sealed partial class ShellTextTests
             .Where(file => !file.StartsWith("obj/", StringComparison.Ordinal) && !file.StartsWith("bin/", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal),
     ];
+
+    [GeneratedRegex("""(?:printf|echo) ['"]([a-z-]+)\|""")]
+    private static partial Regex RowName();
 
     [GeneratedRegex(@"\btransport\.ExecuteAsync\(")]
     private static partial Regex TransportUse();
