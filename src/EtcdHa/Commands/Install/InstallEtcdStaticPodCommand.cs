@@ -10,7 +10,7 @@ namespace EtcdHa.Commands;
 /// <para>The manifest is identical to the output of "kubeadm init phase etcd local". With -Generator Kubeadm, kubeadm on the host generates
 /// the manifest. The kubelet runs every file in its manifest folder, so the manifest is first written outside that folder and then moved
 /// into it. etcd's data directory is created with mode 0700. An existing manifest is not changed if it differs from the new manifest only
-/// in the order of the flags.</para>
+/// in the order or the notation of the flags.</para>
 /// <para>The cmdlet first checks the member's files on each host, such as its certificates and keys. If these files are invalid, the cmdlet
 /// does not install the manifest on that host. Members that are not running start together, because a new cluster forms only when a
 /// majority is up.</para>

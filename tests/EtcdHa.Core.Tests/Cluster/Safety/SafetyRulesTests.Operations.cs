@@ -23,7 +23,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_quorum_of_members_without_data_is_not_started()
     {
-        ClusterOperation[] harmless = [Auxiliary, ConfigureClients, ScheduleBackups, UninstallCluster, Restore];
+        ClusterOperation[] harmless = [Auxiliary, ConfigureClients, ScheduleBackups, UninstallCluster, Restore, Migrate];
         ClusterOperation[] withoutManifest = [CopyFiles, ReplaceFiles, ConfigureKubelet, RenewCertificates];
         ClusterFacts wiped = Facts(Three, Host(Three, 0), Host(Three, 1, clusterId: null), Host(Three, 2, clusterId: null));
         ClusterFacts blank = Facts(Three, Host(Three, 0), Empty(Three, 1), Empty(Three, 2));
@@ -214,8 +214,8 @@ public sealed partial class SafetyRulesTests
     {
         ClusterFacts moved = WithEntry(With(Healthy(), Empty(Three, 2)), 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
 
-        AssertRefuses(FreshnessRule.OfUnlistedMembers, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale, AllBut(Auxiliary, Stop));
-        AssertRefuses(FreshnessRule.OfUnlistedMembers, With(moved, Empty(Three, 1)), Stale, AllBut(Auxiliary, Stop));
+        AssertRefuses(FreshnessRule.OfUnlistedMembers, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale, AllBut(Auxiliary, Stop, Migrate));
+        AssertRefuses(FreshnessRule.OfUnlistedMembers, With(moved, Empty(Three, 1)), Stale, AllBut(Auxiliary, Stop, Migrate));
         AssertAllows(FreshnessRule.OfUnlistedMembers, moved);
     }
 
@@ -230,11 +230,11 @@ public sealed partial class SafetyRulesTests
         ClusterFacts shrunk = facts with { MemberList = [.. facts.MemberList!.Take(2)] };
         ClusterFacts grown = facts with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };
 
-        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut(Auxiliary, Restore, ChangeMember));
-        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut([Auxiliary, Restore, .. targetsOnly]), 0);
-        AssertRefuses(FreshnessRule.OfContent, moved, Stale, AllBut([Auxiliary, Restore, .. membership]));
-        AssertRefuses(FreshnessRule.OfContent, shrunk, Stale, AllBut([Auxiliary, Restore, .. membership, .. targetsOnly]));
-        AssertRefuses(FreshnessRule.OfContent, grown, Stale, AllBut([Auxiliary, Restore, .. membership, .. targetsOnly]));
+        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut(Auxiliary, Restore, Migrate, ChangeMember));
+        AssertRefuses(FreshnessRule.OfContent, renamed, Stale, AllBut([Auxiliary, Restore, Migrate, .. targetsOnly]), 0);
+        AssertRefuses(FreshnessRule.OfContent, moved, Stale, AllBut([Auxiliary, Restore, Migrate, .. membership]));
+        AssertRefuses(FreshnessRule.OfContent, shrunk, Stale, AllBut([Auxiliary, Restore, Migrate, .. membership, .. targetsOnly]));
+        AssertRefuses(FreshnessRule.OfContent, grown, Stale, AllBut([Auxiliary, Restore, Migrate, .. membership, .. targetsOnly]));
         AssertAllows(FreshnessRule.OfContent, WithEntry(facts, 2, e => e with { Name = "" }));
         Assert.Contains("named c", Assert.Single(FreshnessRule.MemberDifferences(renamed)));
         Assert.Contains("10.0.0.9", Assert.Single(FreshnessRule.MemberDifferences(moved)));
@@ -301,7 +301,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_version_of_the_topology_is_compared_with_the_newest_member()
     {
-        ClusterOperation[] writing = [Install, AddMember, RepairMember, ChangeMember, Restore];
+        ClusterOperation[] writing = [Install, AddMember, RepairMember, ChangeMember, Restore, Migrate];
         InspectedHost patched = Host(Three with { ImageTag = "3.5.30-0" }, 0);
         ClusterFacts facts = With(Healthy(), patched);
 
@@ -393,7 +393,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_unfinished_member_change_allows_the_commands_that_finish_it()
     {
-        ClusterOperation[] allowed = [AddMember, RemoveMember, RepairMember, Restore];
+        ClusterOperation[] allowed = [AddMember, RemoveMember, RepairMember, Restore, Migrate];
         InspectedHost recording = Recording(Host(Three, 0), OperationKind.MemberChange);
         ClusterFacts learner = WithEntry(Healthy(), 2, e => e with { IsLearner = true });
         ClusterFacts grown = Healthy() with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };

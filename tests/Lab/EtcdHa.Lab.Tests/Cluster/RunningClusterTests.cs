@@ -11,13 +11,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    // Manifests of other hands on two members: whatever form its flags have, it is the member, and it runs.
+    // Two members have hand-written manifests. Each gets an extra flag, because a manifest that differs only in form is not replaced.
     [LabFact]
     public async Task Manifests_are_replaced_one_member_at_a_time_whatever_form_their_flags_have_and_no_write_fails()
     {
         string own = Hosts[0].Root($"cat {Manifest}") + "\n";
-        Rewrite(Hosts[0], ManifestForms.TwoWords(own));
-        Rewrite(Hosts[1], ManifestForms.Environment(Hosts[1].Root($"cat {Manifest}") + "\n"));
+        Rewrite(Hosts[0], ManifestForms.TwoWords(WithExtraFlag(own)));
+        Rewrite(Hosts[1], ManifestForms.Environment(WithExtraFlag(Hosts[1].Root($"cat {Manifest}") + "\n")));
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         int requested = Session.Questions.Count;
@@ -29,6 +29,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         RequireUp(observer);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
         Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
+
+        static string WithExtraFlag(string manifest) => manifest.Replace("    - etcd\n", "    - etcd\n    - --max-wals=7\n", StringComparison.Ordinal);
     }
 
     // Each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
