@@ -159,16 +159,27 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <param name="what">A description of the script for error messages. It is inserted after the words "failed to".</param>
     /// <param name="timeout">The timeout for the script. A timeout in the host's SSH settings overrides this value.</param>
     /// <param name="repeatable">Whether the script is safe to run twice. If so, the script is retried after a dropped connection.</param>
-    /// <param name="input">The data that the script receives on file descriptor 3, as one line of base64.</param>
     public Task<RemoteOutput> RunAsync(
-        string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false,
-        ReadOnlyMemory<byte> input = default)
+        string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false)
     {
-        RemoteScript text = Script(what, script, timeout) with { Inputs = input.IsEmpty ? [] : [input], ReadsInputItself = !input.IsEmpty };
+        RemoteScript text = Script(what, script, timeout);
         return repeatable
             ? RepeatAsync((_, shell) => shell.RunAsync(text, cancellationToken), cancellationToken)
             : link.Shell.RunAsync(text, cancellationToken);
     }
+
+    /// <summary>Runs a script as root that reads or writes binary data. The caller must check the exit code.</summary>
+    /// <param name="idleTimeout">The longest time without a transfer of data.</param>
+    /// <param name="begin">Returns the script and its data. It is called again after a dropped connection.</param>
+    public Task<RemoteOutput> StreamAsync(
+        string what, TimeSpan idleTimeout, Func<(string Script, RemoteStream Data)> begin, CancellationToken cancellationToken)
+        => RepeatAsync(
+            (_, shell) =>
+            {
+                (string script, RemoteStream data) = begin();
+                return shell.RunAsync(Script(what, script, idleTimeout) with { Stream = data }, cancellationToken);
+            },
+            cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

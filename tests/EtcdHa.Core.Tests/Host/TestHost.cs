@@ -270,6 +270,9 @@ internal sealed class TestHost : IAsyncDisposable
             return result;
         }
 
+        public Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+            => BufferedDialogue.RunAsync(this, command, dialogue, cancellationToken);
+
         public async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
         {
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

@@ -284,12 +284,14 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         string path = Path.Combine(folder, SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-        RemoteFile source = await RemoteFile.OfAsync(session, backup.Path, cancellationToken);
+        RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
         void Report(long came) => context.Events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
-        await SnapshotFile.WriteAsync(path, file => source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
+        string? sha256 = null;
+        await SnapshotFile.WriteAsync(
+            path, async file => sha256 = await source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
-        return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
+        return snapshot.Sha256 == sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
             : throw new EtcdClusterException(
                 EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
     }

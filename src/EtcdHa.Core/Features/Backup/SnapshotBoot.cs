@@ -27,7 +27,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
 
-    private readonly string _folder = PosixShell.Quote("/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
+    // The name needs no quoting in a shell script.
+    private readonly string _folder = "/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
     /// <summary>Uploads a snapshot to the host, and tests it by starting a temporary etcd from it.</summary>
     /// <param name="hasChecksum">Whether the snapshot file ends with the checksum that etcd's restore command expects.</param>
@@ -35,7 +36,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>: the host has too little free disk space. <c>SnapshotBootFailed</c>: the
     /// temporary etcd did not start, or the host has no running etcd whose binaries the test could copy.</exception>
     public async Task<BootedSnapshot> RunAsync(
-        RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
+        FileStream file, string sha256, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
         // The snapshot test copies the etcd binary from a running process and runs the copy as root. Use only the process that has the
@@ -47,7 +48,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
             RemoteOutput begun = await session.RunAsync(
                 "prepare the snapshot test", PrepareScript(own.Id, file.Length), ShortTime, cancellationToken);
             begun.ThrowIfNotWritten();
-            await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
+            await RemoteFile.UploadAsync(session, file, sha256, $"{_folder}/snapshot.db", progress, cancellationToken);
             RemoteOutput answer = await session.RunAsync(
                 "start a test etcd from the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));

@@ -99,7 +99,7 @@ internal static class SnapshotVerifier
             member,
             came < file.Length ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(file.Length)}" : "Starting etcd with the snapshot");
         BootedSnapshot booted = await new SnapshotBoot(session, topology, member).RunAsync(
-            RemoteFile.Of(file, snapshot.Sha256), hasChecksum: snapshot.Findings.Count == 0, Describe, cancellationToken);
+            file, snapshot.Sha256, hasChecksum: snapshot.Findings.Count == 0, Describe, cancellationToken);
         return new()
         {
             Member = member.Name,

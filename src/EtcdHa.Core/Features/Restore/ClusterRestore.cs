@@ -141,18 +141,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         if (here.Survivor is { } survivor)
         {
             context.Events.Progress(survivor, "Checking the member's data");
-            RemoteFile kept = await RemoteFile.OfAsync(
+            RemoteFile kept = await RemoteFile.OpenAsync(
                 await context.Hosts.OpenAsync(survivor, cancellationToken), SnapshotPathOf(state), cancellationToken);
             here = await here.FetchAsync(kept, context.StagingPath, cancellationToken);
         }
 
         await using FileStream? fetched = state.Source.File is null ? here.File : null;
         EtcdSnapshot content = here.Content!;
-        RemoteFile file = RemoteFile.Of(here.File!, content.Sha256);
         await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
-            context.Events.Progress(target.Member, "Building the new data directory");
-            await restorer.DeleteStaleFilesAsync(file, token);
+            await restorer.DeleteStaleFilesAsync(content.Sha256, token);
             RestoreRecord? mark = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
             if (mark is { IsReady: true })
             {
@@ -161,9 +159,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
             if (mark is not { HasFile: true })
             {
-                await restorer.UploadAsync(file, token);
+                string size = EtcdHealthText.Size(content.Length);
+                await restorer.UploadAsync(
+                    here.File!, content.Sha256,
+                    sent => context.Events.Progress(target.Member, $"Uploading: {EtcdHealthText.Size(sent)} of {size}"), token);
             }
 
+            context.Events.Progress(target.Member, "Building the new data directory");
             RestoreTool tool = _tools[target.Member.Name];
             long raiseBy = tool.CanBumpRevision ? revisions.BumpFor(content.Revision ?? 0) : 0;
             await restorer.BuildAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);

@@ -53,30 +53,30 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes the files of an earlier, interrupted restore from the host if they came from a different snapshot than
-    /// <paramref name="file"/>. This can happen when the cluster is restored from a surviving member's database, because that database may
+    /// Deletes the files of an earlier, interrupted restore from the host if they came from a snapshot whose checksum is not
+    /// <paramref name="sha256"/>. This can happen when the cluster is restored from a surviving member's database, because that database may
     /// have changed since the interruption.
     /// </summary>
-    public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
+    public Task DeleteStaleFilesAsync(string sha256, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",
-        $$"""
-        if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
+        RemoteFile.Sha256Function + $$"""
+        if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{sha256}} ]; then
             rm -rf -- "$folder/data"
-            [ "$(sha256sum 2>/dev/null < "$folder/snapshot.db" | cut -c1-64)" = {{file.Sha256}} ] || rm -f -- "$folder/snapshot.db"
-            echo {{file.Sha256}} > "$folder/sum"
+            [ "$(sha256 2>/dev/null < "$folder/snapshot.db")" = {{sha256}} ] || rm -f -- "$folder/snapshot.db"
+            echo {{sha256}} > "$folder/sum"
         fi
 
         """,
         LongTime, cancellationToken);
 
-    public async Task UploadAsync(RemoteFile file, CancellationToken cancellationToken)
+    /// <inheritdoc cref="RemoteFile.UploadAsync"/>
+    public async Task UploadAsync(FileStream file, string sha256, Action<long> progress, CancellationToken cancellationToken)
     {
-        string part = PosixShell.Quote(UnixPath.Join(RestoreRecord.Folder(Topology), "snapshot.part"));
-        await file.UploadAsync(session, part, progress: null, cancellationToken);
+        string part = UnixPath.Join(RestoreRecord.Folder(Topology), "snapshot.part");
+        await RemoteFile.UploadAsync(session, file, sha256, part, progress, cancellationToken);
         await ChangeAsync(
-            "check the snapshot",
-            $$"""
-            [ "$(sha256sum < "$folder/snapshot.part" | cut -c1-64)" = {{file.Sha256}} ] || { echo 'its checksum differs' >&2; exit 74; }
+            "keep the snapshot",
+            """
             sync -- "$folder/snapshot.part"
             mv -T -- "$folder/snapshot.part" "$folder/snapshot.db"
 

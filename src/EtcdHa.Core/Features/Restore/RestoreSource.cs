@@ -49,9 +49,9 @@ internal sealed record RestoreSource(string Id)
         try
         {
             copy = CreateUnlinked(path);
-            await database.DownloadAsync(copy, _ => { }, cancellationToken);
+            string sha256 = await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
-            RestoreSource fetched = found.Sha256 != database.Sha256
+            RestoreSource fetched = found.Sha256 != sha256
                     ? throw new EtcdClusterException(
                         EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid

@@ -27,7 +27,7 @@ internal static class HostDatabase
         try
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            await using var file = new Pages(await RemoteFile.WithoutChecksumAsync(session, path, cancellationToken), cancellationToken);
+            await using var file = new Pages(await RemoteFile.OpenAsync(session, path, cancellationToken), cancellationToken);
 
             // Read the etcd database on a dedicated thread, because each read blocks the thread until the host has sent the data.
             return await Task.Factory.StartNew(() => read(file), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -3,89 +3,125 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>A snapshot file on the workstation or on a host. The file is transferred in chunks, because it may not fit in memory.</summary>
-/// <param name="Sha256">The SHA-256 of the whole file, in lower-case hex.</param>
-/// <param name="ReadAsync">Reads the requested number of bytes from the given offset. Returns fewer bytes if the file ends first.</param>
-internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadAsync)
+/// <summary>A large file on a host, such as a snapshot. Transfers are binary, use one SSH channel, and need little memory.</summary>
+/// <param name="Length">The size of the file in bytes.</param>
+internal sealed record RemoteFile(HostSession Session, string Path, long Length)
 {
-    private const int ChunkLength = 8 << 20;
-
-    private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(10);
-
-    /// <summary>Creates a <see cref="RemoteFile"/> that reads its chunks from a file on the workstation.</summary>
-    /// <param name="file">The open file. The caller remains responsible for closing it.</param>
-    public static RemoteFile Of(FileStream file, string sha256) => new(file.Length, sha256, async (offset, length, token) =>
-    {
-        byte[] piece = new byte[Math.Min(length, file.Length - offset)];
-        int count = await RandomAccess.ReadAsync(file.SafeFileHandle, piece, offset, token);
-        return piece.AsMemory(0, count);
-    });
-
     /// <summary>
-    /// Opens a file on a host for reading, and computes its SHA-256 checksum. The caller must ensure that no process still writes to the
-    /// file.
+    /// Defines the shell function <c>sha256</c>, which prints the SHA-256 of its input. It prefers openssl, which uses the processor's
+    /// SHA instructions. Many builds of sha256sum do not, and are several times slower.
     /// </summary>
-    public static async Task<RemoteFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
-    {
-        RemoteFile file = await WithoutChecksumAsync(session, path, cancellationToken);
-        string script = $"sha256sum < {PosixShell.Quote(path)}\n";
-        RemoteOutput answer = await session.RunAsync("read the member's data", script, HashTime, cancellationToken, repeatable: true);
-        return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
-    }
+    public const string Sha256Function = """
+        sha256() { if openssl dgst -sha256 -r </dev/null >/dev/null 2>&1; then openssl dgst -sha256 -r; else sha256sum; fi | cut -c1-64; }
 
-    /// <summary>
-    /// Opens a file on a host so that it can be read in chunks. The file's checksum is not computed, so <see cref="Sha256"/> is empty in
-    /// the result.
-    /// </summary>
-    public static async Task<RemoteFile> WithoutChecksumAsync(HostSession session, string path, CancellationToken cancellationToken)
+        """;
+
+    private const int BufferLength = 256 << 10;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(10);
+
+    /// <summary>Finds a file on a host.</summary>
+    /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>: the file does not exist.</exception>
+    public static async Task<RemoteFile> OpenAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
-        string file = PosixShell.Quote(path);
-        string script = $"stat -L -c %s -- {file}\n";
-        RemoteOutput answer = await session.RunAsync("read the member's data", script, ChunkTimeout, cancellationToken, repeatable: true);
+        string script = $"stat -L -c %s -- {PosixShell.Quote(path)}\n";
+        RemoteOutput answer = await session.RunAsync("read the member's data", script, IdleTimeout, cancellationToken, repeatable: true);
         return long.TryParse(answer.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
-            ? new(length, "", ReadAsync)
+            ? new(session, path, length)
             : throw answer.Answer.Unreadable();
-
-        async Task<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken token)
-        {
-            string read = string.Create(CultureInfo.InvariantCulture, $"tail -c +{offset + 1} -- {file} | head -c {length}\n");
-            RemoteOutput piece = await session.RunAsync("read the member's data", read, HashTime, token, repeatable: true);
-            return piece.ThrowIfFailed().Output;
-        }
     }
 
-    /// <summary>Downloads the snapshot to a local file.</summary>
-    /// <param name="progress">Called with the number of bytes transferred so far.</param>
-    public async Task DownloadAsync(Stream file, Action<long> progress, CancellationToken cancellationToken)
+    /// <summary>
+    /// Uploads a file. The host computes the checksum while it receives the data. After a dropped connection, the upload starts again.
+    /// </summary>
+    /// <param name="file">The local file. Its position is not used, so it can be uploaded to several hosts at once.</param>
+    /// <param name="sha256">The SHA-256 of the file, in lower-case hex.</param>
+    /// <param name="progress">Receives the number of bytes sent so far.</param>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>RemoteCommandFailed</c>: the checksums differ. The host's file is
+    /// deleted in both cases.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
+    public static async Task UploadAsync(
+        HostSession session, FileStream file, string sha256, string path, Action<long> progress, CancellationToken cancellationToken)
     {
-        for (long offset = 0; offset < Length; offset += ChunkLength)
+        // A pipeline hides the exit status of tee, so a failed write appends a byte to the hashed data.
+        string script = Sha256Function + $$"""
+            file={{PosixShell.Quote(path)}}
+            rm -f -- "$file"
+            [ "$({ tee -- "$file" <&3 || echo; } | sha256)" = {{PosixShell.Quote(sha256)}} ] && exit
+            rm -f -- "$file"
+            echo 'the uploaded file does not have the expected checksum' >&2
+            exit 74
+
+            """.ReplaceLineEndings("\n");
+        byte[] buffer = new byte[BufferLength];
+        long sent = 0;
+        (await session.StreamAsync("upload the snapshot", IdleTimeout, Begin, cancellationToken)).ThrowIfNotWritten();
+
+        (string, RemoteStream) Begin()
         {
-            progress(offset);
-            await file.WriteAsync(await ReadAsync(offset, ChunkLength, cancellationToken), cancellationToken);
+            sent = 0;
+            return (script, new() { Read = Read });
+        }
+
+        ReadOnlyMemory<byte> Read()
+        {
+            try
+            {
+                int count = RandomAccess.Read(file.SafeFileHandle, buffer, sent);
+                sent += count;
+                if (count > 0)
+                {
+                    progress(sent);
+                }
+
+                return buffer.AsMemory(0, count);
+            }
+            catch (IOException e)
+            {
+                throw new EtcdStagingException(e, EtcdError.SnapshotUnreadable, file.Name, e.Message);
+            }
         }
     }
 
-    /// <summary>Uploads the snapshot to a host.</summary>
-    /// <param name="path">The destination path, already quoted for the shell.</param>
-    /// <param name="progress">Called with the number of bytes transferred so far.</param>
-    public async Task UploadAsync(HostSession session, string path, Action<long>? progress, CancellationToken cancellationToken)
+    /// <summary>Computes the SHA-256 of the file on the host, in lower-case hex.</summary>
+    public async Task<string> HashAsync(CancellationToken cancellationToken)
     {
-        for (long offset = 0; offset < Length; offset += ChunkLength)
+        string script = $"{Sha256Function}sha256 < {PosixShell.Quote(Path)}\n";
+        RemoteOutput answer = await Session.RunAsync("read the member's data", script, HashTimeout, cancellationToken, repeatable: true);
+        return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? sum[..64] : throw answer.Answer.Unreadable();
+    }
+
+    /// <summary>Reads a small part of the file. Returns fewer bytes if the file ends first.</summary>
+    public async Task<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        string script = string.Create(CultureInfo.InvariantCulture, $"{From(offset)} | head -c {length}\n");
+        return (await Session.RunAsync("read the member's data", script, HashTimeout, cancellationToken, repeatable: true))
+            .ThrowIfFailed().Output;
+    }
+
+    /// <summary>
+    /// Downloads the file. After a dropped connection, the download continues where it stopped. No process may write to the file meanwhile.
+    /// </summary>
+    /// <param name="progress">Receives the number of bytes received so far.</param>
+    /// <returns>The SHA-256 that the host computed. The caller must compare it with the SHA-256 of the copy.</returns>
+    public async Task<string> DownloadAsync(Stream target, Action<long> progress, CancellationToken cancellationToken)
+    {
+        long received = 0;
+        var data = new RemoteStream { Write = Write };
+        Task<string> hash = HashAsync(cancellationToken);
+        Task<RemoteOutput> copy = Session.StreamAsync(
+            "download the snapshot", IdleTimeout, () => (From(received) + "\n", data), cancellationToken);
+        await Task.WhenAll(copy, hash);
+        (await copy).ThrowIfFailed();
+        return await hash;
+
+        void Write(ReadOnlyMemory<byte> bytes)
         {
-            ReadOnlyMemory<byte> piece = await ReadAsync(offset, ChunkLength, cancellationToken);
-
-            // On the host, read the uploaded chunk with the head command. EtcdHa's shell function "input" could also read the chunk, but it
-            // reads byte by byte and would slow down the upload.
-            string append = string.Create(CultureInfo.InvariantCulture, $"""
-                truncate -s {offset} -- {path}
-                head -c {RemoteShellProtocol.EncodedLength(piece.Length)} <&3 | base64 -d >> {path}
-
-                """).ReplaceLineEndings("\n");
-            RemoteOutput answer = await session.RunAsync(
-                "upload the snapshot", append, ChunkTimeout, cancellationToken, repeatable: true, piece);
-            answer.ThrowIfNotWritten();
-            progress?.Invoke(offset + piece.Length);
+            target.Write(bytes.Span);
+            progress(received += bytes.Length);
         }
     }
+
+    private string From(long offset) => string.Create(CultureInfo.InvariantCulture, $"tail -c +{offset + 1} -- {PosixShell.Quote(Path)}");
 }

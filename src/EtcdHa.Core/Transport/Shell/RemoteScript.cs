@@ -20,10 +20,10 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether the script starts a program that reads <see cref="Inputs"/> directly from file descriptor 3. Such a script never shares a
-    /// remote shell with other scripts, because the program could consume the input of the next script.
+    /// The binary data that the script reads or writes; null for none. Such a script never shares a remote shell with other scripts, and
+    /// its <see cref="Timeout"/> starts again whenever data is transferred.
     /// </summary>
-    public bool ReadsInputItself { get; init; }
+    public RemoteStream? Stream { get; init; }
 
     /// <summary>The script's timeout, measured from sending the script to the host until the last byte of its output arrives.</summary>
     public TimeSpan Timeout { get; init; } = DefaultTimeout;

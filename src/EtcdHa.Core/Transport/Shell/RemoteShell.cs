@@ -45,11 +45,12 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
-        bool takesTurn = script is { AsRoot: true, ReadsInputItself: false } && SharesShells;
+        bool takesTurn = script is { AsRoot: true, Stream: null } && SharesShells;
         RootShell? idle = takesTurn && _idle.TryPop(out RootShell? last) ? last : null;
         string[] markers = idle is null ? [marker] : [marker, idle.Marker];
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
+        StreamTransfer? transfer = script.Stream is { } stream ? new(stream, timeout, script.Timeout) : null;
 
         // On cancellation or timeout, stop the remote script and close the SSH channel in parallel. A cmdlet must end within 2 seconds of
         // Ctrl+C, and doing these two things in sequence could take longer.
@@ -60,7 +61,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         {
             (RootShell? shell, SshExecResult result) = takesTurn
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
-                : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
+                : (null, await ExecuteAsync(script, script.AsRoot, marker, transfer, timeout.Token));
 
             // Do not reuse the root shell if its last script was cancelled or timed out. The signal that is sent to stop that script could
             // also kill the shell's next script.
@@ -69,12 +70,14 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 _idle.Push(shell);
             }
 
-            return Interpret(result, script, marker);
+            RemoteOutput output = Interpret(result, script, marker);
+            return transfer?.Finish(output) ?? output;
         }
         catch (OperationCanceledException e)
         {
             await stop.Value;
             cancellationToken.ThrowIfCancellationRequested();
+            transfer?.ThrowIfFailed();
             throw new EtcdTimeoutException(
                 e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds)
             { Subject = host };
@@ -83,6 +86,10 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         {
             Array.ForEach(markers, _lost.Add);
             throw;
+        }
+        finally
+        {
+            transfer?.Close();
         }
     }
 
@@ -120,7 +127,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     {
         string stop = RemoteShellProtocol.StopScript(markers);
         RemoteScript script = new("stop", then.Length == 0 ? stop : $"(\n{stop}) || :\n{then}");
-        Task<SshExecResult> stopped = ExecuteAsync(script, asRoot && CanStopAsRoot, _markerSource(), CancellationToken.None);
+        Task<SshExecResult> stopped = ExecuteAsync(script, asRoot && CanStopAsRoot, _markerSource(), null, CancellationToken.None);
         await ((Task)stopped.WaitAsync(StopTimeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ = stopped.ContinueWith(
             task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
@@ -135,13 +142,17 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         return result is null ? await TakeTurnAsync(null, script, marker, cancellationToken) : (shell, result);
     }
 
-    private async Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
+    private async Task<SshExecResult> ExecuteAsync(
+        RemoteScript script, bool asRoot, string marker, StreamTransfer? transfer, CancellationToken cancellationToken)
     {
         byte[]? password = asRoot && _sudo.SendsPassword ? _sudo.PasswordLine(host) : null;
         byte[] lines = RemoteShellProtocol.Encode(script, marker, password);
         try
         {
-            return await transport.ExecuteAsync(RemoteShellProtocol.Command(asRoot ? _sudo : null, marker), lines, cancellationToken);
+            string command = RemoteShellProtocol.Command(asRoot ? _sudo : null, marker);
+            return await (transfer is null
+                ? transport.ExecuteAsync(command, lines, cancellationToken)
+                : transport.ExecuteDialogueAsync(command, transfer.Dialogue(lines, marker), cancellationToken));
         }
         finally
         {

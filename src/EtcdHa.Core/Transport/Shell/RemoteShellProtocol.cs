@@ -196,7 +196,8 @@ internal static class RemoteShellProtocol
         return code;
     }
 
-    private static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
+    /// <summary>Returns the line that precedes a script's output.</summary>
+    public static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
     // Returns a wrapper script that reads EtcdHa's actual script from standard input and runs it on the host.
     // The wrapper moves standard input to descriptor 3, so that programs in the script cannot consume the remaining input lines.
@@ -267,8 +268,8 @@ internal static class RemoteShellProtocol
         exit 1
         """.ReplaceLineEndings("\n");
 
-    /// <summary>Returns the size, in bytes, of the base64 line that encodes data of the given length, including the newline.</summary>
-    public static int EncodedLength(int length) => (length + 2) / 3 * 4 + 1;
+    // Returns the size, in bytes, of the base64 line that encodes data of the given length, including the newline.
+    private static int EncodedLength(int length) => (length + 2) / 3 * 4 + 1;
 
     private static int WriteLine(ReadOnlySpan<byte> content, byte[] lines, int offset)
     {

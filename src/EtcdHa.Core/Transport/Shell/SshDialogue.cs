@@ -10,13 +10,17 @@ internal sealed class SshDialogue
 {
     private readonly object _lock = new();
     private ReadOnlyMemory<byte>? _question;
-    private Turn _turn = new([]);
+    private Turn _turn = new([], null);
+    private Func<ReadOnlyMemory<byte>>? _moreInput;
     private bool _isEnded;
 
     /// <summary>
     /// Creates an <see cref="SshDialogue"/> that sends the given bytes to a remote command's standard input, and then closes that input.
     /// </summary>
-    public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
+    /// <param name="moreInput">Returns the bytes that follow <paramref name="input"/>, and no bytes at the end.</param>
+    /// <param name="sink">Takes most of the standard output while the command runs.</param>
+    public static SshDialogue Of(ReadOnlyMemory<byte> input, Func<ReadOnlyMemory<byte>>? moreInput = null, OutputSink? sink = null)
+        => new() { _question = input, _moreInput = moreInput, _turn = new([], sink), _isEnded = true };
 
     /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
     /// <param name="lastWord">The marker that the remote command prints after its response. The response is complete when the marker has
@@ -32,7 +36,7 @@ internal sealed class SshDialogue
                 return null;
             }
 
-            (_question, _turn) = (question, new(lastWord));
+            (_question, _turn) = (question, new(lastWord, null));
             Monitor.Pulse(_lock);
             return _turn.Answered;
         }
@@ -62,12 +66,18 @@ internal sealed class SshDialogue
             }
 
             (ReadOnlyMemory<byte>? next, _question) = (_question, null);
-            return next;
+            if (next is not null)
+            {
+                return next;
+            }
         }
+
+        // The cast prevents the implicit conversion of null to empty memory.
+        return _moreInput?.Invoke() is { IsEmpty: false } more ? more : (ReadOnlyMemory<byte>?)null;
     }
 
     /// <summary>Stores bytes that the remote command wrote to its standard output or standard error.</summary>
-    /// <returns>The total number of bytes received on that stream since the last call of <see cref="Send"/>.</returns>
+    /// <returns>The number of bytes that are stored for that stream since the last call of <see cref="Send"/>.</returns>
     public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
@@ -87,15 +97,23 @@ internal sealed class SshDialogue
         }
     }
 
-    private sealed class Turn(byte[] lastWord)
+    /// <summary>Takes the output that follows the bytes <paramref name="Start"/>. The end of the output stays in the result.</summary>
+    internal sealed record OutputSink(byte[] Start, Action<ReadOnlyMemory<byte>> Write);
+
+    private sealed class Turn(byte[] lastWord, OutputSink? sink)
     {
-        public ResponseBuffer Output { get; } = new(lastWord);
-        public ResponseBuffer ErrorOutput { get; } = new(lastWord);
+        public ResponseBuffer Output { get; } = new(lastWord, sink);
+        public ResponseBuffer ErrorOutput { get; } = new(lastWord, null);
         public Task Answered => Task.WhenAll(Output.Completed, ErrorOutput.Completed);
     }
 
-    private sealed class ResponseBuffer(byte[] lastWord)
+    private sealed class ResponseBuffer(byte[] lastWord, OutputSink? sink)
     {
+        private const int DrainLength = 1 << 20;
+
+        // The end of the output is never drained, because it contains the script's end marker and any text that the login shell prints.
+        private const int KeptLength = 64 << 10;
+
         private readonly ArrayBufferWriter<byte> _bytes = new();
         private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -111,7 +129,26 @@ internal sealed class SshDialogue
                 _completed.TrySetResult();
             }
 
+            if (sink is not null && _bytes.WrittenCount >= DrainLength)
+            {
+                Drain(sink);
+            }
+
             return _bytes.WrittenCount;
+        }
+
+        private void Drain(OutputSink target)
+        {
+            int found = _bytes.WrittenSpan.IndexOf(target.Start);
+            (int start, int end) = (found + target.Start.Length, _bytes.WrittenCount - KeptLength);
+            if (found >= 0 && start < end)
+            {
+                target.Write(_bytes.WrittenMemory[start..end]);
+                byte[] kept = _bytes.WrittenSpan[end..].ToArray();
+                _bytes.ResetWrittenCount();
+                _bytes.Write(target.Start);
+                _bytes.Write(kept);
+            }
         }
     }
 }

@@ -92,6 +92,6 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdTopology topology = Samples.Page() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
-            RemoteFile.Of(file, ""), hasChecksum: true, progress, TestContext.Current.CancellationToken);
+            file, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(file)), hasChecksum: true, progress, TestContext.Current.CancellationToken);
     }
 }

@@ -6,6 +6,7 @@ using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Tests.Staging;
 
@@ -103,14 +104,17 @@ public sealed class ClusterRestoreTests
     }
 
     [Fact]
+    [Integration]
     public async Task A_survivors_damaged_database_is_refused_and_nothing_of_it_stays_here()
     {
         using var files = new TemporaryFolder();
         string folder = Directory.CreateDirectory(files["staging"]).FullName;
         byte[] bytes = SnapshotReaderTests.Bytes("3.5.30")[..^32];
         bytes.AsSpan(8192).Clear();
-        RemoteFile database = new(
-            bytes.Length, Convert.ToHexStringLower(SHA256.HashData(bytes)), (_, _, _) => Task.FromResult<ReadOnlyMemory<byte>>(bytes));
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/var/lib/etcd/db", "");
+        await File.WriteAllBytesAsync(host["/var/lib/etcd/db"], bytes, Token);
+        RemoteFile database = await RemoteFile.OpenAsync(host.Session, "/var/lib/etcd/db", Token);
 
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
             () => new RestoreSource("infra0").FetchAsync(database, folder, Token));

@@ -94,6 +94,5 @@ public sealed class DataRestorerTests
 
     private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.Site(topology ?? Topology));
 
-    private static RemoteFile Of(string content)
-        => new(content.Length, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content))), (_, _, _) => throw new NotSupportedException());
+    private static string Of(string content) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 }

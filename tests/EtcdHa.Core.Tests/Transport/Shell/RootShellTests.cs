@@ -38,10 +38,6 @@ public sealed class RootShellTests
     });
 
     [Fact]
-    public Task A_program_may_read_the_input_to_its_end() => WithShellAsync(async shell => Assert.Equal(
-        "all", (await shell.RunAsync(Root("base64 -d <&3") with { Inputs = ["all"u8.ToArray()], ReadsInputItself = true }, Token)).Text));
-
-    [Fact]
     public Task An_idle_shell_ends_and_the_next_script_gets_another() => WithShellAsync(async shell =>
     {
         await RequireGoneAsync(await RunAsync(shell, "echo $PPID"));

@@ -114,6 +114,9 @@ internal sealed class LocalShellTransport : ISshTransport
         return new SshExecResult(process.ExitCode, null, await output, await error);
     }
 
+    public Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+        => BufferedDialogue.RunAsync(this, command, dialogue, cancellationToken);
+
     public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public ValueTask DisposeAsync()

@@ -88,6 +88,9 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
             return fault.Answer(answer);
         }
 
+        public Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+            => BufferedDialogue.RunAsync(this, command, dialogue, cancellationToken);
+
         public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken) => throw new NotSupportedException();
 
         public ValueTask DisposeAsync()

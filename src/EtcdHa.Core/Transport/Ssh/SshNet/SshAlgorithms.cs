@@ -39,8 +39,9 @@ internal static class SshAlgorithms
     public const string CertificateSuffix = "-cert-v01@openssh.com";
 
     // The SSH ciphers to offer first. They are preferred because they use authenticated encryption, which needs no separate MAC algorithm.
+    // AES-GCM comes first, because it runs on the processor's AES instructions. SSH.NET implements ChaCha20 in managed code.
     private static readonly string[] PreferredCiphers =
-        ["chacha20-poly1305@openssh.com", "aes256-gcm@openssh.com", "aes128-gcm@openssh.com"];
+        ["aes256-gcm@openssh.com", "aes128-gcm@openssh.com", "chacha20-poly1305@openssh.com"];
 
     private static readonly string[] PreferredMacs = ["hmac-sha2-256-etm@openssh.com", "hmac-sha2-512-etm@openssh.com"];
 

@@ -16,12 +16,16 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </remarks>
 internal sealed class SshChannelGuard : IDisposable
 {
+    // SSH.NET buffers a command's output without a limit. Receiving pauses while this many bytes are unread.
+    private const int MaximumUnread = 4 << 20;
+
     private readonly Session _session;
     private readonly uint? _number;
     private readonly TaskCompletionSource _closedByHost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly object _sending = new();
     private readonly object _windowLock = new();
     private long _window;
+    private long _unread;
     private bool _isClosed;
 
     /// <summary>
@@ -36,6 +40,7 @@ internal sealed class SshChannelGuard : IDisposable
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;
+        _session.ChannelDataReceived += OnData;
         _session.ChannelCloseReceived += OnClose;
         Command = client.CreateCommand(commandText);
         _number = SshNetInternals.ChannelNumberOf(Command);
@@ -64,7 +69,8 @@ internal sealed class SshChannelGuard : IDisposable
     /// Writes data to the remote command's standard input. Blocks while the SSH channel's flow control window is full. If the channel
     /// closes, the unsent data is discarded.
     /// </summary>
-    public void Write(Stream input, ReadOnlyMemory<byte> data)
+    /// <returns>False if data was discarded.</returns>
+    public bool Write(Stream input, ReadOnlyMemory<byte> data)
     {
         // Wait until the SSH flow control window has room for the data, and only then take the lock that guards sending. If the window were
         // full, SSH.NET would block while that lock is held, and the SSH channel could not be closed in the meantime.
@@ -72,6 +78,18 @@ internal sealed class SshChannelGuard : IDisposable
         {
             Send(() => input.Write(data.Span[..size]));
             data = data[size..];
+        }
+
+        return data.IsEmpty;
+    }
+
+    /// <summary>Records that bytes of the command's standard output have been read.</summary>
+    public void Consumed(int count)
+    {
+        lock (_windowLock)
+        {
+            _unread -= count;
+            Monitor.PulseAll(_windowLock);
         }
     }
 
@@ -94,6 +112,7 @@ internal sealed class SshChannelGuard : IDisposable
         StopSending();
         _session.ChannelOpenConfirmationReceived -= OnOpened;
         _session.ChannelWindowAdjustReceived -= OnWindow;
+        _session.ChannelDataReceived -= OnData;
         _session.ChannelCloseReceived -= OnClose;
         Command.Dispose();
     }
@@ -127,6 +146,23 @@ internal sealed class SshChannelGuard : IDisposable
             {
                 _window += bytes;
                 Monitor.PulseAll(_windowLock);
+            }
+        }
+    }
+
+    // Blocks the thread that receives messages, so that TCP's flow control slows down the host.
+    private void OnData(object? sender, MessageEventArgs<ChannelDataMessage> e)
+    {
+        if (e.Message.LocalChannelNumber == _number)
+        {
+            lock (_windowLock)
+            {
+                while (_unread >= MaximumUnread && !_isClosed)
+                {
+                    Monitor.Wait(_windowLock);
+                }
+
+                _unread += e.Message.Size;
             }
         }
     }

@@ -74,6 +74,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         int count;
         while ((count = stream.Read(buffer, 0, buffer.Length)) > 0)
         {
+            channel.Consumed(isError ? 0 : count);
             if (dialogue.Receive(buffer.AsSpan(0, count), isError) > SshNetTransport.MaximumOutput)
             {
                 throw new SshOutputLimitException();
@@ -88,7 +89,10 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
             Stream input = channel.Command.CreateInputStream();
             while (dialogue.NextInput() is { } next)
             {
-                channel.Write(input, next);
+                if (!channel.Write(input, next))
+                {
+                    return;
+                }
             }
 
             // Dispose of the command's input stream, which sends EOF to the remote command.

@@ -251,7 +251,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target() with { AllowWeakAlgorithms = true }, Token);
 
-        Assert.Contains("host key ssh-ed25519, cipher chacha20-poly1305@openssh.com", _log.Text, StringComparison.Ordinal);
+        Assert.Contains("host key ssh-ed25519, cipher aes256-gcm@openssh.com", _log.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("WARNING", _log.Text, StringComparison.Ordinal);
     }
 
