@@ -537,7 +537,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash that the members compute for the same revision. Nothing on the hosts is changed.</maml:para>
-      <maml:para>The snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or etcdutl.</maml:para>
+      <maml:para>Without -Compression, the snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or etcdutl.</maml:para>
       <maml:para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is written completely or not at all.</maml:para>
       <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
       <maml:para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to encrypt the snapshot before you copy it elsewhere.</maml:para>
@@ -567,6 +567,24 @@
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Compression</maml:name>
+          <maml:description>
+            <maml:para>Compresses the snapshot with Gzip, Zstd or Zip, and adds .gz, .zst or .zip to the file name. If -Path ends in .db.gz, .db.zst or .db.zip, that extension selects the compression. All cmdlets read compressed snapshots directly.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">None</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Gzip</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Zstd</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Zip</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdCompression</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdCompression</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -705,6 +723,24 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Compression</maml:name>
+          <maml:description>
+            <maml:para>Compresses the snapshot with Gzip, Zstd or Zip, and adds .gz, .zst or .zip to the file name. If -Path ends in .db.gz, .db.zst or .db.zip, that extension selects the compression. All cmdlets read compressed snapshots directly.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">None</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Gzip</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Zstd</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Zip</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdCompression</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdCompression</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CopyCommand</maml:name>
           <maml:description>
             <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
@@ -833,6 +869,18 @@
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Compression</maml:name>
+        <maml:description>
+          <maml:para>Compresses the snapshot with Gzip, Zstd or Zip, and adds .gz, .zst or .zip to the file name. If -Path ends in .db.gz, .db.zst or .db.zip, that extension selects the compression. All cmdlets read compressed snapshots directly.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdCompression</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdCompression</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>

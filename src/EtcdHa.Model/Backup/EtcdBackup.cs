@@ -42,8 +42,11 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The latest revision in the snapshot.</summary>
     public long? Revision => Snapshot.Revision;
 
-    /// <summary>Size of the snapshot in bytes.</summary>
-    public long Length => Snapshot.Length;
+    /// <summary>Size of the snapshot file in bytes, after compression and before encryption.</summary>
+    public long Length => CompressedLength ?? Snapshot.Length;
+
+    /// <summary>Size of the compressed snapshot file in bytes; null if the snapshot is not compressed.</summary>
+    public long? CompressedLength { get; init; }
 
     /// <summary>
     /// Whether the backup is verified. A verified backup meets three conditions. First, its snapshot passed the integrity check. Second, no

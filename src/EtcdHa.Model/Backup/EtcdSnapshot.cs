@@ -6,7 +6,10 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Size of the file in bytes.</summary>
+    /// <summary>The compression of the file. All other properties describe the snapshot after decompression.</summary>
+    public EtcdCompression Compression { get; init; }
+
+    /// <summary>Size of the snapshot in bytes.</summary>
     public required long Length { get; init; }
 
     /// <summary>The result of checking the snapshot file's integrity: verified, invalid, or without a checksum.</summary>
@@ -19,7 +22,7 @@ public sealed record EtcdSnapshot : ICompactJson
     public IReadOnlyList<EtcdSnapshotFinding> Findings { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotFinding>();
 
-    /// <summary>SHA-256 of the whole file in lower-case hex, as <c>sha256sum</c> writes it.</summary>
+    /// <summary>SHA-256 of the whole snapshot in lower-case hex, as <c>sha256sum</c> writes it.</summary>
     public required string Sha256 { get; init; }
 
     /// <summary>The latest etcd revision in the snapshot. <c>etcdutl snapshot status</c> reports the same value.</summary>

@@ -46,4 +46,7 @@ public enum EtcdSnapshotFault
 
     /// <summary>A record that etcd stored in the snapshot's database cannot be decoded.</summary>
     RecordMalformed,
+
+    /// <summary>The snapshot file is compressed, and the compressed data is damaged or incomplete.</summary>
+    ArchiveDamaged,
 }

@@ -18,7 +18,8 @@ install_tools() {
 
 # Login shells that users of real hosts have, and programs that tests compare with. Without one its tests are skipped, so a
 # mirror that lacks one is no reason to stop. sshd is for throw-away servers of the tests; its service is not started.
-TEST_TOOLS='fish:fish tcsh:tcsh zsh:zsh busybox:busybox sshd:openssh-server ssh-keygen:openssh-client openssl:openssl shellcheck:shellcheck'
+TEST_TOOLS='fish:fish tcsh:tcsh zsh:zsh busybox:busybox sshd:openssh-server ssh-keygen:openssh-client openssl:openssl shellcheck:shellcheck
+    zip:zip unzip:unzip zstd:zstd xz:xz-utils'
 
 install_test_tools() {
     # shellcheck disable=SC2086  # a list of words

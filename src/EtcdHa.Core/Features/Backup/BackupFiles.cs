@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
@@ -13,8 +14,8 @@ namespace EtcdHa.Core.Features.Backup;
 /// <c>topology.yaml</c>, <c>ca.crt</c> and <c>manifests/MEMBER.yaml</c>. A backup includes no private key file, but the snapshot contains
 /// the cluster's secrets, and the manifests may contain secrets too.
 /// </summary>
-/// <param name="snapshotPath">The absolute path of the snapshot.</param>
-internal sealed class BackupFiles(string snapshotPath)
+/// <param name="snapshotPath">The absolute path of the snapshot, with or without the extensions for compression and encryption.</param>
+internal sealed partial class BackupFiles(string snapshotPath)
 {
     public const string SnapshotExtension = ".db";
     private const string FolderExtension = ".cluster";
@@ -30,13 +31,27 @@ internal sealed class BackupFiles(string snapshotPath)
         Converters = { new JsonStringEnumConverter() },
     };
 
-    public string SnapshotPath => snapshotPath;
+    /// <summary>The path of the snapshot without compression and encryption.</summary>
+    public string SnapshotPath { get; } = SnapshotEnding().Replace(snapshotPath, SnapshotExtension);
 
-    public string Folder { get; } = Path.ChangeExtension(snapshotPath, FolderExtension);
+    public string Folder => Path.ChangeExtension(SnapshotPath, FolderExtension);
 
-    public string EncryptedPath => snapshotPath + EtcdBackup.EncryptedExtension;
+    public bool Exist => Variants.Any(File.Exists) || Directory.Exists(Folder);
 
-    public bool Exist => File.Exists(snapshotPath) || Directory.Exists(Folder);
+    /// <summary>The path of the saved CA certificate. The file may be missing.</summary>
+    public string CaCertificatePath => CaIn(Folder);
+
+    // The possible paths of the snapshot, with the unencrypted ones first.
+    private IEnumerable<string> Variants =>
+        from encryption in (string[])["", EtcdBackup.EncryptedExtension]
+        from compression in Enum.GetValues<EtcdCompression>()
+        select PathOf(compression) + encryption;
+
+    /// <summary>Returns the compression that a file name such as <c>NAME.db.gz</c> stands for; null if it names no snapshot.</summary>
+    public static EtcdCompression? CompressionOf(string path) => Enum.GetValues<EtcdCompression>().Cast<EtcdCompression?>()
+        .FirstOrDefault(c => path.EndsWith(SnapshotExtension + SnapshotArchive.ExtensionOf(c!.Value), StringComparison.Ordinal));
+
+    public string PathOf(EtcdCompression compression) => SnapshotPath + SnapshotArchive.ExtensionOf(compression);
 
     /// <summary>
     /// Returns the file paths for a new backup. The backup's name consists of the cluster name, the time and the etcd revision, as in
@@ -116,7 +131,7 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <summary>Reads the backup's description from its files. Returns null if the snapshot or backup.json is missing.</summary>
     public EtcdBackup? Read()
     {
-        string? path = new[] { snapshotPath, EncryptedPath }.FirstOrDefault(File.Exists);
+        string? path = Variants.FirstOrDefault(File.Exists);
         if (path is null || ReadRecord() is not { } backup)
         {
             return null;
@@ -129,14 +144,20 @@ internal sealed class BackupFiles(string snapshotPath)
             .. topology is null ? [] : topology.Members.Select(m => ManifestIn(Folder, m.Name)),
         ];
         long length = new FileInfo(path).Length;
-        bool hasChanged = path == snapshotPath ? length != backup.Length : !CanHold(length, backup);
+        bool isEncrypted = path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.Ordinal);
+        EtcdCompression compression = CompressionOf(isEncrypted ? Path.ChangeExtension(path, null) : path) ?? EtcdCompression.None;
+
+        // The operator may have compressed or unpacked the snapshot. The size of a file that the operator compressed is not recorded.
+        bool isSizeKnown = compression == backup.Snapshot.Compression || compression == EtcdCompression.None;
+        backup = backup with { CompressedLength = compression == EtcdCompression.None ? null : isSizeKnown ? backup.Length : length };
+        bool hasChanged = isSizeKnown && (isEncrypted ? !CanHold(length, backup) : length != backup.Length);
         EtcdSnapshotFinding[] findings = hasChanged
             ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup's recorded size is {backup.Length} bytes")]
             : [.. backup.Snapshot.Findings];
         return backup with
         {
             Path = path,
-            Snapshot = backup.Snapshot with { Path = path, Findings = findings },
+            Snapshot = backup.Snapshot with { Path = path, Findings = findings, Compression = compression },
             Topology = topology,
             MissingFiles = [.. expected.Where(f => !File.Exists(f))],
         };
@@ -147,11 +168,11 @@ internal sealed class BackupFiles(string snapshotPath)
     /// without the decryption key. Does nothing if the snapshot is not part of a backup.
     /// </summary>
     /// <exception cref="EtcdStagingException">backup.json cannot be written.</exception>
-    public void RecordEncrypted()
+    public void RecordEncrypted(string encryptedPath)
     {
-        if (ReadRecord() is { } backup && File.Exists(EncryptedPath))
+        if (ReadRecord() is { } backup && Variants.Contains(encryptedPath))
         {
-            WriteRecord(Folder, backup with { EncryptedSha256 = Guard(EncryptedPath, Sha256Of) });
+            WriteRecord(Folder, backup with { EncryptedSha256 = Guard(encryptedPath, Sha256Of) });
         }
     }
 
@@ -160,25 +181,16 @@ internal sealed class BackupFiles(string snapshotPath)
     /// snapshot was encrypted. If no hash was saved, the check returns false.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
-    public static bool IsIntact(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
-    {
-        if (backup.IsEncrypted)
-        {
-            return backup.EncryptedSha256 is { } recorded && recorded == Sha256Of(path);
-        }
-
-        using FileStream file = File.OpenRead(path);
-        return SnapshotReader.Read(file, path, cancellationToken).Integrity == EtcdSnapshotIntegrity.Verified;
-    });
+    public static bool IsIntact(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path => backup.IsEncrypted
+        ? backup.EncryptedSha256 is { } recorded && recorded == Sha256Of(path)
+        : SnapshotVerifier.Read(path, cancellationToken).Integrity == EtcdSnapshotIntegrity.Verified);
 
     /// <summary>Deletes all files of a backup, starting with the snapshot.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static void Delete(EtcdBackup backup) => Guard(backup.Path, path =>
     {
-        string snapshot = backup.IsEncrypted ? path[..^EtcdBackup.EncryptedExtension.Length] : path;
-        var files = new BackupFiles(snapshot);
-        FileRetry.Delete(files.SnapshotPath);
-        FileRetry.Delete(files.EncryptedPath);
+        var files = new BackupFiles(path);
+        files.Variants.ToList().ForEach(variant => FileRetry.Delete(variant));
         return DeleteFolder(files.Folder);
     });
 
@@ -225,6 +237,9 @@ internal sealed class BackupFiles(string snapshotPath)
     private static string CaIn(string folder) => Path.Combine(folder, "ca.crt");
     private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", PortableName.Of(member) + ".yaml");
 
+    [GeneratedRegex(@"\.db(\.gz|\.zst|\.zip)?(\.cms)?\z", RegexOptions.CultureInvariant)]
+    private static partial Regex SnapshotEnding();
+
     private EtcdBackup? ReadRecord()
     {
         try
@@ -237,7 +252,8 @@ internal sealed class BackupFiles(string snapshotPath)
         }
     }
 
-    private EtcdTopology? ReadTopology()
+    /// <summary>Reads the saved topology. Returns null if the file is missing or invalid.</summary>
+    public EtcdTopology? ReadTopology()
     {
         try
         {

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -22,9 +24,12 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
+    /// <summary>The compression of the snapshot files. If the path names a snapshot file, its extension takes precedence.</summary>
+    public EtcdCompression Compression { get; init; }
+
     /// <summary>Takes a backup of the cluster. A failure leaves no partial backup behind.</summary>
-    /// <param name="path">The absolute path of the snapshot file to write (ending in <c>.db</c>), or of a folder. For a folder, the file
-    /// name is generated.</param>
+    /// <param name="path">The absolute path of the snapshot file to write (such as <c>NAME.db</c> or <c>NAME.db.gz</c>), or of a
+    /// folder. For a folder, the file name is generated.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: no member provided a usable snapshot. The
     /// error describes the last attempt.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
@@ -151,7 +156,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    private static bool IsFile(string path) => path.EndsWith(BackupFiles.SnapshotExtension, StringComparison.Ordinal);
+    private static bool IsFile(string path) => BackupFiles.CompressionOf(path) is not null;
 
     private async Task<EtcdBackup> WriteAsync(
         string path, Func<string, Task<EtcdBackup>> save, CancellationToken cancellationToken)
@@ -167,9 +172,16 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             Task<EtcdBackup> saving = save(part);
             await Task.WhenAll(saving, inspection);
             (EtcdBackup backup, HostFiles found) = (await saving, await inspection);
+            EtcdCompression compression = BackupFiles.CompressionOf(path) is { } named and not EtcdCompression.None ? named : Compression;
+            BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
+            if (compression != EtcdCompression.None)
+            {
+                backup = await CompressAsync(part, backup, compression, Path.GetFileName(files.SnapshotPath), cancellationToken);
+            }
+
             isSaved = true;
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
-            return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
+            return Complete(part, files, backup, found).Read()!;
         }
         catch (EtcdStagingException e) when (e.Id == EtcdError.SnapshotRenameFailed)
         {
@@ -190,23 +202,56 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
+    // Replaces the verified snapshot in the temporary folder with a compressed copy, after it has unpacked and compared that copy.
+    private static async Task<EtcdBackup> CompressAsync(
+        string part, EtcdBackup backup, EtcdCompression compression, string name, CancellationToken cancellationToken)
+    {
+        string plain = Path.Combine(part, SnapshotName);
+        string packed = plain + SnapshotArchive.ExtensionOf(compression);
+        await SnapshotFile.WriteAsync(packed, file => Task.Run(() => Pack(file), cancellationToken), CheckAsync);
+        FileRetry.Delete(plain);
+        return backup with { Snapshot = backup.Snapshot with { Compression = compression }, CompressedLength = new FileInfo(packed).Length };
+
+        void Pack(Stream file)
+        {
+            using FileStream snapshot = File.OpenRead(plain);
+            SnapshotArchive.Pack(snapshot, file, compression, name, cancellationToken);
+        }
+
+        async Task CheckAsync(string written)
+        {
+            await using FileStream file = File.OpenRead(written);
+            using var hash = SHA256.Create();
+            await using (var sink = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
+            {
+                SnapshotArchive.Unpack(file, sink, cancellationToken);
+            }
+
+            if (!Convert.ToHexString(hash.Hash!).Equals(backup.Snapshot.Sha256, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new IOException("the compressed file does not unpack to the snapshot");
+            }
+        }
+    }
+
     // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the snapshot file is not deleted, because
     // there may be no chance to take another snapshot.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
-        string snapshot = Path.Combine(part, SnapshotName);
+        string name = SnapshotName + SnapshotArchive.ExtensionOf(backup.Snapshot.Compression);
+        (string snapshot, string target) = (Path.Combine(part, name), files.PathOf(backup.Snapshot.Compression));
         try
         {
             BackupFiles.WriteMetadata(part, backup, found.Ca, found.Manifests);
             RequireNotExists(files);
             FileRetry.MoveFolder(part, files.Folder);
-            snapshot = Path.Combine(files.Folder, SnapshotName);
-            FileRetry.Move(snapshot, files.SnapshotPath);
+            snapshot = Path.Combine(files.Folder, name);
+            FileRetry.Move(snapshot, target);
             return files;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
         {
-            throw SnapshotFile.NotRenamed(snapshot, files.SnapshotPath, e);
+            throw SnapshotFile.NotRenamed(snapshot, target, e);
         }
     }
 

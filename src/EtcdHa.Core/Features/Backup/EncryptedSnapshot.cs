@@ -1,5 +1,4 @@
 using System.Security;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Transport.Ssh.Target;
 using Org.BouncyCastle.Cms;
 using Org.BouncyCastle.Crypto;
@@ -48,11 +47,7 @@ internal static class EncryptedSnapshot
                 await CopyAsync(plain, encrypted, progress, cancellationToken);
             },
             _ => Task.CompletedTask);
-        var backup = new BackupFiles(path);
-        if (target == backup.EncryptedPath)
-        {
-            backup.RecordEncrypted();
-        }
+        new BackupFiles(path).RecordEncrypted(target);
     }
 
     /// <summary>
@@ -164,8 +159,7 @@ internal static class EncryptedSnapshot
 
     private static void RequireComplete(string path, string name, CancellationToken cancellationToken)
     {
-        using FileStream file = File.OpenRead(path);
-        if (SnapshotReader.Read(file, path, cancellationToken) is { Integrity: EtcdSnapshotIntegrity.Invalid } snapshot)
+        if (SnapshotVerifier.Read(path, cancellationToken) is { Integrity: EtcdSnapshotIntegrity.Invalid } snapshot)
         {
             throw new EtcdStagingException(EtcdError.SnapshotInvalid, name, string.Join("; ", snapshot.Findings)) { Subject = name };
         }

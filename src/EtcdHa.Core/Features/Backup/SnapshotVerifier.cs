@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Backup;
 
@@ -12,11 +11,11 @@ namespace EtcdHa.Core.Features.Backup;
 internal static class SnapshotVerifier
 {
     /// <summary>Reads a snapshot file without contacting the cluster.</summary>
-    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
+    /// <exception cref="EtcdStagingException">See <see cref="OpenSnapshot.Of"/>.</exception>
     public static EtcdSnapshot Read(string path, CancellationToken cancellationToken)
     {
-        using FileStream file = Open(path);
-        return SnapshotReader.Read(file, path, cancellationToken);
+        using var file = OpenSnapshot.Of(path, cancellationToken);
+        return file.Read(cancellationToken);
     }
 
     /// <summary>Compares a snapshot's data with the data that each healthy member had at the snapshot's revision.</summary>
@@ -93,7 +92,8 @@ internal static class SnapshotVerifier
         }
 
         long start = Stopwatch.GetTimestamp();
-        await using FileStream file = Open(snapshot.Path);
+        using var open = OpenSnapshot.Of(snapshot.Path, cancellationToken);
+        FileStream file = open.Content;
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         void Describe(long came) => events.Progress(
             member,
@@ -123,23 +123,11 @@ internal static class SnapshotVerifier
             return snapshot.DataHash;
         }
 
-        using FileStream file = Open(snapshot.Path);
-        return new KeyHistory(file, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Hash(compactRevision);
+        using var file = OpenSnapshot.Of(snapshot.Path, cancellationToken);
+        return new KeyHistory(file.Content, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Hash(compactRevision);
     }
 
     // Returns the etcd revision of a snapshot, which is at least 1. An etcd without keys is at revision 1, and in a request to etcd,
     // revision 0 would mean "the latest revision".
     private static long RevisionOf(EtcdSnapshot snapshot) => Math.Max(1, Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0));
-
-    private static FileStream Open(string path)
-    {
-        try
-        {
-            return File.OpenRead(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new EtcdStagingException(e, EtcdError.SnapshotUnreadable, path, e.Message);
-        }
-    }
 }

@@ -24,12 +24,12 @@ namespace EtcdHa.Core.Features.Restore;
 /// Implements the individual steps of a cluster restore for <see cref="RestoreProcedure"/>. Each step can safely be repeated after an
 /// interruption.
 /// </summary>
-internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
+internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
 {
     private readonly long _start = context.Clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, RestoreTool> _tools = new(StringComparer.Ordinal);
 
-    private FileStream? _snapshot;
+    private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
@@ -274,7 +274,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         });
     }
 
-    public ValueTask DisposeAsync() => _snapshot?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public void Dispose() => _snapshot?.Dispose();
 
     /// <summary>
     /// Verifies that etcd's member list contains exactly the members of the restored cluster's topology, and that none of them is a
@@ -345,7 +345,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         // Fail if the staging folder has no etcd CA. A restore must not create a new CA, because the API servers trust only the existing CA
         // and could no longer connect to etcd.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
-        _snapshot = request.SnapshotPath is { } path ? File.OpenRead(path) : null;
+        _snapshot = request.SnapshotPath is { } path ? OpenSnapshot.Of(path, cancellationToken) : null;
         RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request, cancellationToken)
             : topology.Members.FirstOrDefault(m => m.Name == request.Survivor) is { } member ? new(member.Name) { Survivor = member }
             : throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", topology.Members));

@@ -24,7 +24,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
     protected override async ValueTask CloseAsync()
     {
-        await Restore.DisposeAsync();
+        Restore.Dispose();
         await _controlPlane.DisposeAsync();
     }
 

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -23,16 +24,16 @@ internal sealed record RestoreSource(string Id)
     /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
     /// <param name="file">The snapshot file. It is left open.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
-    public static RestoreSource Of(FileStream file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)
+    public static RestoreSource Of(OpenSnapshot file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)
     {
-        EtcdSnapshot found = SnapshotReader.Read(file, file.Name, cancellationToken);
+        EtcdSnapshot found = file.Read(cancellationToken);
         bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
         string? why = !isIntact ? string.Join("; ", found.Findings)
             : request.MayBeForeign ? null : RestoreRule.WhyForeign(found, topology);
         return why is null
-            ? new(found.Sha256) { File = file, Content = found }
-            : throw new EtcdClusterException(EtcdError.SnapshotRejected, file.Name, why) { Subject = found };
+            ? new(found.Sha256) { File = file.Content, Content = found }
+            : throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, why) { Subject = found };
     }
 
     /// <summary>
@@ -44,13 +45,12 @@ internal sealed record RestoreSource(string Id)
     /// <exception cref="EtcdHaException"><c>SurvivorDataCorrupt</c>, <c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>.</exception>
     public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {
-        string path = Path.Combine(folder, $"survivor.{Guid.NewGuid():N}.db");
         FileStream? copy = null;
         try
         {
-            copy = CreateUnlinked(path);
+            copy = OpenSnapshot.CreateTemporary(folder);
             string sha256 = await database.DownloadAsync(copy, _ => { }, cancellationToken);
-            EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
+            EtcdSnapshot found = SnapshotReader.Read(copy, folder, cancellationToken);
             RestoreSource fetched = found.Sha256 != sha256
                     ? throw new EtcdClusterException(
                         EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums")
@@ -62,7 +62,7 @@ internal sealed record RestoreSource(string Id)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, folder, e.Message) { Subject = folder };
         }
         finally
         {
@@ -71,26 +71,5 @@ internal sealed record RestoreSource(string Id)
     }
 
     /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
-    public override string ToString() => Survivor is null ? File!.Name : $"the data of {Survivor}";
-
-    // Creates a temporary file for a downloaded etcd database, which contains the cluster's secrets. The file is deleted while still open,
-    // so that nothing remains on disk even if this process is killed.
-    private static FileStream CreateUnlinked(string path)
-    {
-        FileStreamOptions options = new()
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.ReadWrite,
-            Share = FileShare.Delete,
-            BufferSize = 0,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        var file = new FileStream(path, options);
-        System.IO.File.Delete(path);
-        return file;
-    }
+    public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
 }

@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the
 /// cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash
 /// that the members compute for the same revision. Nothing on the hosts is changed.</para>
-/// <para>The snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or
-/// etcdutl.</para>
+/// <para>Without -Compression, the snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore
+/// it with etcdctl or etcdutl.</para>
 /// <para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the
 /// CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is
 /// written completely or not at all.</para>
@@ -66,6 +66,13 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
     public string Path { get; set => field = this.BindOnce(value); } = "";
 
     /// <summary>
+    /// Compresses the snapshot with Gzip, Zstd or Zip, and adds .gz, .zst or .zip to the file name. If -Path ends in .db.gz, .db.zst or
+    /// .db.zip, that extension selects the compression. All cmdlets read compressed snapshots directly.
+    /// </summary>
+    [Parameter]
+    public EtcdCompression Compression { get; set; }
+
+    /// <summary>
     /// A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot
     /// file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.
     /// </summary>
@@ -84,7 +91,8 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
             return;
         }
 
-        EtcdBackup backup = await new ClusterBackup(cluster.Context, cluster.Members).TakeAsync(_path, cancellationToken);
+        EtcdBackup backup = await new ClusterBackup(cluster.Context, cluster.Members) { Compression = Compression }
+            .TakeAsync(_path, cancellationToken);
         if (CopyCommand is { } command)
         {
             string? problem = await cluster.Pipeline.CallAsync(command, backup.Path);

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Paths;
@@ -70,15 +69,20 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
         List<EtcdSnapshot> usable = [];
         foreach (string path in _files)
         {
-            using FileStream file = File.OpenRead(path);
-            EtcdSnapshot found = SnapshotReader.Read(file, path, cancellationToken);
+            EtcdSnapshot found;
+            try
+            {
+                found = SnapshotVerifier.Read(path, cancellationToken);
+            }
+            catch (EtcdStagingException e)
+            {
+                cluster.Pipeline.WriteWarning($"{path} was skipped. {e.Message} {e.RecommendedAction}");
+                continue;
+            }
+
             if (found.Integrity != EtcdSnapshotIntegrity.Invalid)
             {
                 usable.Add(found);
-            }
-            else if (path.EndsWith(".cms", StringComparison.OrdinalIgnoreCase))
-            {
-                cluster.Pipeline.WriteWarning($"{path} is encrypted and was skipped. Decrypt it with Unprotect-EtcdSnapshot first.");
             }
             else if (found.Findings.All(f => f.Fault is not (EtcdSnapshotFault.NotDatabase or EtcdSnapshotFault.NotEtcd)))
             {

@@ -59,6 +59,30 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Theory]
+    [InlineData("a.db.gz", EtcdCompression.Gzip, "gzip -dc a.db.gz")]
+    [InlineData("a.db.zst", EtcdCompression.Zstd, "zstd -dc a.db.zst")]
+    [InlineData("a.db.zip", EtcdCompression.Zip, "unzip -p a.db.zip a.db")]
+    public async Task A_compressed_backup_is_listed_verified_deleted_and_readable_by_standard_tools(
+        string name, EtcdCompression compression, string unpack)
+    {
+        await using TestCluster cluster = await StartAsync();
+
+        EtcdBackup backup = await TakeAsync(cluster, Health(), _files[name]);
+
+        Assert.Equal((_files[name], compression, true), (backup.Path, backup.Snapshot.Compression, backup.IsVerified));
+        Assert.Equal((new FileInfo(backup.Path).Length, Data.Length), (backup.Length, backup.Snapshot.Length));
+        Assert.Equal([backup], BackupFiles.FindIn(_files.Path));
+        Assert.True(BackupFiles.IsIntact(backup, TestContext.Current.CancellationToken));
+        Assert.Equal("SnapshotUnwritable", await RefusalAsync(cluster, new FakeHealth(), _files["a.db"]));
+        OpenSnapshotTests.Run(_files, $"{unpack} | cmp - \"$0\"", Golden.PathOf("snapshots/3.5.16/snapshot.db"));
+
+        File.WriteAllBytes(backup.Path, File.ReadAllBytes(backup.Path)[..^9]);
+        Assert.False(Assert.Single(BackupFiles.FindIn(_files.Path)).IsVerified);
+        BackupFiles.Delete(backup);
+        Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
+    }
+
+    [Theory]
     [InlineData("folder")]
     [InlineData("snapshot")]
     [InlineData("download")]

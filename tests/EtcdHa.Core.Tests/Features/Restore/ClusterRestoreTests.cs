@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
@@ -33,7 +34,7 @@ public sealed class ClusterRestoreTests
         await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
             var context = new ClusterContext(cluster.Topology, cluster.StagingPath, hosts, health) { Events = events };
-            await using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
+            using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
             RestoreState shown = await restore.ObserveAsync(Token);
             await restore.RequireQuorumLostAsync(shown, Token);
             foreach (int member in away)
@@ -92,7 +93,7 @@ public sealed class ClusterRestoreTests
     {
         using var files = new TemporaryFolder();
         File.WriteAllBytes(files["a.db"], SnapshotReaderTests.Bytes("3.5.30")[..^cut]);
-        using FileStream file = File.OpenRead(files["a.db"]);
+        using var file = OpenSnapshot.Of(files["a.db"], Token);
         EtcdTopology topology = Samples.Page() with { Members = [new("other", "192.0.2.1")] };
 
         string? Error(bool isForeign, bool skipsHash) => ErrorOf(

@@ -181,7 +181,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await using EtcdClusterClient health = Health(Cluster.Hosts);
 
         ClusterContext context = Cluster.Context(health: health);
-        await using var restore = new ClusterRestore(context, Survivor with { LostMembers = lost.Split(' ') }, context.NewQuorumGuard());
+        using var restore = new ClusterRestore(context, Survivor with { LostMembers = lost.Split(' ') }, context.NewQuorumGuard());
 
         Exception? error = await Record.ExceptionAsync(() => restore.ObserveAsync(Token));
 

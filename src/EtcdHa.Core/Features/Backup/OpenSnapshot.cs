@@ -1,0 +1,120 @@
+using EtcdHa.Core.Documents.Snapshots;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>A snapshot that is open for reading. A compressed snapshot is unpacked to a temporary file.</summary>
+internal sealed class OpenSnapshot : IDisposable
+{
+    private readonly string _path;
+    private readonly EtcdCompression _compression;
+    private EtcdSnapshotFinding? _damage;
+
+    private OpenSnapshot(string path, FileStream content, EtcdCompression compression)
+        => (_path, Content, _compression) = (path, content, compression);
+
+    /// <summary>The uncompressed snapshot.</summary>
+    public FileStream Content { get; }
+
+    /// <summary>Opens a snapshot file.</summary>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>; <c>SnapshotFormatUnsupported</c>: the file is encrypted, has
+    /// another compression, or contains several snapshots; <c>SnapshotUnpackFailed</c>.</exception>
+    public static OpenSnapshot Of(string path, CancellationToken cancellationToken)
+    {
+        FileStream? file = null;
+        try
+        {
+            file = File.OpenRead(path);
+            byte[] head = SnapshotArchive.Head(file);
+            if (SnapshotArchive.UnsupportedFormatOf(head) is var (format, command))
+            {
+                throw new EtcdStagingException(EtcdError.SnapshotFormatUnsupported, path, format, command) { Subject = path };
+            }
+
+            if (SnapshotArchive.IsPacked(head))
+            {
+                return Unpack(path, file, SnapshotArchive.CompressionOf(head), cancellationToken);
+            }
+
+            (OpenSnapshot plain, file) = (new(path, file, EtcdCompression.None), null);
+            return plain;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnreadable, path, e.Message);
+        }
+        finally
+        {
+            file?.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Creates a temporary file for etcd data, which contains the cluster's secrets. The file is deleted while it is still open, so that
+    /// nothing remains on disk even if this process is killed.
+    /// </summary>
+    public static FileStream CreateTemporary(string folder)
+    {
+        string path = Path.Combine(folder, $"etcdha.{Guid.NewGuid():N}.db");
+        FileStreamOptions options = new()
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.Delete,
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        var file = new FileStream(path, options);
+        File.Delete(path);
+        return file;
+    }
+
+    /// <inheritdoc cref="SnapshotReader.Read" path="/summary"/>
+    public EtcdSnapshot Read(CancellationToken cancellationToken)
+    {
+        EtcdSnapshot read = SnapshotReader.Read(Content, _path, cancellationToken) with { Compression = _compression };
+        return _damage is null ? read : read with { Findings = [_damage] };
+    }
+
+    public void Dispose() => Content.Dispose();
+
+    private static OpenSnapshot Unpack(string path, FileStream file, EtcdCompression compression, CancellationToken cancellationToken)
+    {
+        string folder = Path.GetTempPath();
+        OpenSnapshot? open = null;
+        try
+        {
+            open = new(path, CreateTemporary(folder), compression);
+            try
+            {
+                int count = SnapshotArchive.Unpack(file, open.Content, cancellationToken);
+                open._damage = count switch
+                {
+                    0 => new(EtcdSnapshotFault.NotDatabase, "the archive contains no etcd snapshot"),
+                    1 => null,
+                    _ => throw new EtcdStagingException(
+                        EtcdError.SnapshotFormatUnsupported, path, $"an archive of {count} snapshots",
+                        compression == EtcdCompression.Zip ? "Expand-Archive" : "tar -xf"),
+                };
+            }
+            catch (SnapshotDamageException e)
+            {
+                open._damage = e.Finding;
+            }
+
+            (OpenSnapshot unpacked, open) = (open, null);
+            return unpacked;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnpackFailed, path, folder, e.Message.TrimEnd('.')) { Subject = path };
+        }
+        finally
+        {
+            open?.Dispose();
+        }
+    }
+}
