@@ -8026,6 +8026,22 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_LastMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rebuild</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RestoreDrill</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -20126,28 +20142,30 @@
       <command:verb>Restore</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Restores a cluster from a backup snapshot or from a surviving member, for disaster recovery after the quorum is lost.</maml:para>
+        <maml:para>Restores a cluster from a backup or a surviving member, rolls back a running cluster, or creates a copy for a drill.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster.</maml:para>
-      <maml:para>The cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
-      <maml:para>The cmdlet verifies the snapshot before it changes anything. On every host, the cmdlet then restores the snapshot into a new directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</maml:para>
+      <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
+      <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
+      <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
+      <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
+      <maml:para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</maml:para>
       <maml:para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
       <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
       <maml:para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
       <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</maml:para>
       <maml:para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
-      <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
+      <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and about_EtcdHa_RestoreDrill.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -20159,7 +20177,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20171,7 +20189,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20180,10 +20198,69 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
+          <maml:description>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyName</maml:name>
+          <maml:description>
+            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. They must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20322,10 +20399,10 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -20337,7 +20414,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Backup</maml:name>
           <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with -Topology.</maml:para>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
           <dev:type>
@@ -20349,7 +20426,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20358,10 +20435,69 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
+          <maml:description>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyName</maml:name>
+          <maml:description>
+            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. They must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20503,7 +20639,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -20527,7 +20663,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20536,10 +20672,45 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SingleMember</maml:name>
+          <maml:description>
+            <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. They must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20656,10 +20827,10 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -20671,7 +20842,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SnapshotPath</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file on the workstation.</maml:para>
+          <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20683,7 +20854,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Backup</maml:name>
         <maml:description>
-          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with -Topology.</maml:para>
+          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
         <dev:type>
@@ -20707,7 +20878,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterName</maml:name>
         <maml:description>
-          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20716,10 +20887,82 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Rollback</maml:name>
+        <maml:description>
+          <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SingleMember</maml:name>
+        <maml:description>
+          <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CopyName</maml:name>
+        <maml:description>
+          <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Destination</maml:name>
+        <maml:description>
+          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CaKeyPath</maml:name>
+        <maml:description>
+          <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>LostMember</maml:name>
         <maml:description>
-          <maml:para>The members whose hosts are permanently lost. They must be fewer than half of the members.</maml:para>
+          <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20917,6 +21160,38 @@
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Roll back a running cluster ----------</maml:title>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback</dev:code>
+        <dev:remarks>
+          <maml:para>Saves a snapshot of the current data, and then replaces the data with the newest backup in the folder.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 5: Rebuild a cluster from a backup folder alone ----------</maml:title>
+        <dev:code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</dev:code>
+        <dev:remarks>
+          <maml:para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 6: Bring back the only survivor ----------</maml:title>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod</dev:code>
+        <dev:remarks>
+          <maml:para>Restores infra0 as a cluster of one member. Add members afterwards with Add-EtcdMember.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 7: Create a copy for a drill ----------</maml:title>
+        <dev:code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</dev:code>
+        <dev:remarks>
+          <maml:para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
@@ -20925,6 +21200,22 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_LastMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rebuild</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RestoreDrill</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

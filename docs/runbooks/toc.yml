@@ -7,6 +7,10 @@
 - href: rotate-ca.md
 - href: backup.md
 - href: disaster-recovery.md
+- href: last-member.md
+- href: rebuild.md
+- href: rollback.md
+- href: restore-drill.md
 - href: upgrade.md
 - href: host-maintenance.md
 - href: database-full.md

@@ -29,9 +29,13 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
 
     /// <summary>Deletes the oldest safety snapshots from the staging folder, so that at most <see cref="Kept"/> remain.</summary>
     /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
+    /// <param name="inUse">A snapshot that is being restored. It is kept in addition.</param>
     /// <returns>The deleted files.</returns>
-    public IReadOnlyList<string> Prune(string verified)
-        => [.. List().Where(path => Path.GetFileName(path) != Path.GetFileName(verified)).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
+    public IReadOnlyList<string> Prune(string verified, string? inUse = null) =>
+    [
+        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).Skip(Kept - 1)
+            .SelectMany(folder.Files.Delete),
+    ];
 
     /// <summary>Deletes all etcd snapshots from the staging folder, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>

@@ -75,11 +75,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
     {
-        string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
         using PrivateKey? key = StagingFolder.ParseKey(keyPath is null ? null : ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
-            .OrderByDescending(pem => publicHalf is not null && CertificateChecks.IsKeyOf(pem, publicHalf)));
-        Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now), certificatePath, keyPath);
+        string certificates = ReadCertificates(certificatePath, keyPath, publicHalf, now);
 
         string? oldCertificate = _files.ReadText(_certificatePath);
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
@@ -99,6 +96,14 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             !keyChanged && !certificateChanged ? EtcdChange.Unchanged
                 : oldCertificate is null && oldPublicHalf is null ? EtcdChange.Created
                 : EtcdChange.Updated);
+    }
+
+    /// <summary>Validates the files for <see cref="Import"/> without writing anything.</summary>
+    /// <returns>The certificates, in PEM format.</returns>
+    public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
+    {
+        using PrivateKey? key = StagingFolder.ParseKey(ReadImportFile(keyPath), out CertificateKey? publicHalf);
+        return ReadCertificates(certificatePath, keyPath, publicHalf, now);
     }
 
     /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
@@ -184,6 +189,16 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         {
             throw new EtcdCertificateException(e, EtcdError.CertificateFileUnreadable, path, e.Message);
         }
+    }
+
+    // Reads and validates a CA file. The certificate of the key comes first in the result.
+    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now)
+    {
+        string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
+        string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
+            .OrderByDescending(pem => key is not null && CertificateChecks.IsKeyOf(pem, key)));
+        Refuse(CertificateChecks.CheckCa(certificates, key, now), certificatePath, keyPath);
+        return certificates;
     }
 
     private static void RequirePem(string path, byte[] bytes)

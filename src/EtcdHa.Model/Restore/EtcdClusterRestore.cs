@@ -56,6 +56,12 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// <summary>The duration of the restore, from the first inspection of the hosts to the final verification.</summary>
     public required TimeSpan Duration { get; init; }
 
+    /// <summary>
+    /// The snapshot that a rollback saved just before it stopped the cluster. Restore it with -Rollback to undo the rollback. Null if this
+    /// run saved no snapshot.
+    /// </summary>
+    public string? UndoSnapshotPath { get; init; }
+
     /// <summary>Returns the cluster name, and the snapshot file or member that the cluster was restored from.</summary>
     public override string ToString() => $"{Topology}: restored from {Source}";
 }

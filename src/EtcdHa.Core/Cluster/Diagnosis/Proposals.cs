@@ -158,6 +158,21 @@ internal sealed class Proposals(StatusFacts facts)
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
     }
 
+    /// <summary>Returns the command that restores a survivor as a cluster of one member.</summary>
+    public Proposal RestoreAlone(EtcdMember survivor) => new(
+        $"Restore {survivor} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
+    {
+        Members = [survivor],
+        Arguments =
+        [
+            (RestoreAdvice.FromMember, survivor.Name), ("SingleMember", true), ("ClusterName", Topology.ToString()),
+            ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
+        ],
+        Request = new(ClusterOperation.Restore, [.. Topology.Members.Where(facts.CanChange)]),
+        IsPossible = HasCa && facts.CanChange(survivor) && facts.RespondingClusterId is null
+            && !NextStartRule.Refusals(facts.View, [survivor], NextStartRule.WithNewManifest).Any(),
+    };
+
     /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
     public InspectedHost[] BlockingRestore()
         => RestoreRule.Recoverable(Topology, facts.OwnHosts, h => h.Stored);

@@ -15,7 +15,7 @@ internal static class RestoreAdvice
     {
         StatusFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
-        IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first] : Restores(advice);
+        IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first, .. OfLastSurvivor(advice)] : Restores(advice);
         return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
             EtcdActionCondition.HostIsGone,
             $"If {Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
@@ -49,6 +49,11 @@ internal static class RestoreAdvice
                 && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
+
+    // A single member needs no new hosts, so it is the fastest way out when most hosts are lost.
+    private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
+        => Survivors(advice.Facts).Where(_ => !advice.Commands.CanLock).OrderByDescending(h => Position(advice.Facts, h)).Take(1)
+            .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
     private static (long?, ulong?) Position(StatusFacts facts, InspectedHost host)

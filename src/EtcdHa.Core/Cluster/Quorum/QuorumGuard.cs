@@ -179,6 +179,21 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
+    /// Checks that the given members can be stopped for a restore that gives up the old cluster's quorum. The check makes sure that the
+    /// outage is not started if one of the members could not be stopped.
+    /// </summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
+    public async Task RequireStoppableForRestoreAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    {
+        var stop = new Disruption(EtcdQuorumStep.Stop, members);
+        EtcdQuorumDecision decision = QuorumRule.Decide(stop, await _observer.ObserveAsync(members, cancellationToken), TimeSpan.Zero);
+        if (decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses)
+        {
+            throw QuorumAtRisk(stop, decision);
+        }
+    }
+
+    /// <summary>
     /// Defragments a member's database, and waits until the member is healthy again, even if defragmentation failed. The member serves no
     /// requests during defragmentation.
     /// </summary>

@@ -71,6 +71,9 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// </summary>
     public bool MayAbandonRotation { get; init; }
 
+    /// <summary>Whether a restore stops a running cluster. The topology must then list all of that cluster's members.</summary>
+    public bool RollsBack { get; init; }
+
     /// <summary>Whether the command may run on a read-only cluster.</summary>
     public bool WorksOnReadOnlyCluster { get; init; }
 

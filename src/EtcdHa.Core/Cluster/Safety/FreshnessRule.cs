@@ -152,6 +152,7 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
     {
+        Restore when request.RollsBack => MemberDifferences(facts),
         Auxiliary or Restore or Migrate => [],
 
         // For a command that adds, removes, repairs or changes a member, compare only the member names in the topology with etcd's member

@@ -24,6 +24,9 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
     /// <summary>The member's address when the manifest was written; null if the address does not change.</summary>
     public string? OldAddress { get; init; }
 
+    /// <summary>Whether the manifest gets the topology's quota, because the restored database exceeds the manifest's own.</summary>
+    public bool RaisesQuota { get; init; }
+
     /// <summary>Returns the manifest with the change applied; null if the change is impossible or the result would not work.</summary>
     public string? Edit(EtcdTopology topology, EtcdMember member)
     {
@@ -46,7 +49,8 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
 
             // etcd exits if it has a discovery flag as well as --initial-cluster.
             Array.ForEach(["force-new-cluster", "discovery", "discovery-srv", "discovery-srv-name"], flag => flags[flag] = null);
-            BootstrapFlags.Names.Append("name").ToList().ForEach(flag => flags[flag] = desired.Settings.GetValueOrDefault(flag));
+            List<string> own = [.. BootstrapFlags.Names, "name", .. RaisesQuota ? [EtcdQuota.Flag] : Array.Empty<string>()];
+            own.ForEach(flag => flags[flag] = desired.Settings.GetValueOrDefault(flag));
         }
 
         string edited = Write(pod);

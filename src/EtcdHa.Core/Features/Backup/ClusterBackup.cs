@@ -210,7 +210,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         string packed = plain + SnapshotArchive.ExtensionOf(compression);
         await SnapshotFile.WriteAsync(packed, file => Task.Run(() => Pack(file), cancellationToken), CheckAsync);
         FileRetry.Delete(plain);
-        return backup with { Snapshot = backup.Snapshot with { Compression = compression }, CompressedLength = new FileInfo(packed).Length };
+        long length = new FileInfo(packed).Length;
+        return backup with { Snapshot = backup.Snapshot with { Compression = compression }, CompressedLength = length };
 
         void Pack(Stream file)
         {

@@ -20,7 +20,10 @@ internal static class SafetySnapshot
     /// <summary>Saves a snapshot of the cluster in the staging folder, and verifies the snapshot.</summary>
     /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
-    public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
+    /// <param name="keep">The path of an earlier snapshot that must not be deleted to make room.</param>
+    /// <returns>The path of the snapshot.</returns>
+    public static async Task<string> SaveAsync(
+        ClusterContext context, EtcdMember? without, CancellationToken cancellationToken, string? keep = null)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
         EtcdMember source = rows.Where(r => r.Member!.Name != without?.Name).MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
@@ -35,10 +38,12 @@ internal static class SafetySnapshot
         }
 
         context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
-        foreach (string old in snapshots.Prune(path))
+        foreach (string old in snapshots.Prune(path, keep))
         {
             context.Events.Verbose($"{old}: {EtcdChange.Removed}");
         }
+
+        return path;
     }
 
     /// <summary>

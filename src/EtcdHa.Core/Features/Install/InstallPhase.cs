@@ -6,7 +6,6 @@ using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -68,9 +67,14 @@ internal static class InstallPhase
     /// would fail only after the cluster had already been changed.
     /// </summary>
     public static Task RequireSameCaAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
+        => RequireSameCaAsync(context, request, context.Staging.Files.Read(context.Staging.CaCertificatePath), cancellationToken);
+
+    /// <summary>Rejects a host whose etcd CA certificate differs from the given one.</summary>
+    /// <param name="certificate">The content of the CA file; null for a CA that has not been created yet.</param>
+    public static Task RequireSameCaAsync(
+        ClusterContext context, PlanRequest request, byte[]? certificate, CancellationToken cancellationToken)
     {
-        StagingFolder folder = context.Staging;
-        PlannedFile ca = new(KubeadmCertificates.CaCertificateFile, folder.Files.Read(folder.CaCertificatePath));
+        PlannedFile ca = new(KubeadmCertificates.CaCertificateFile, certificate);
         return context.OnHostsAsync(
             request.Members,
             async (member, session, token) =>

@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -29,10 +30,15 @@ internal static class MemberCertificatesPhase
 
     /// <summary>Creates an operation phase that, when it runs, reissues the given members' certificates in the staging folder.</summary>
     /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
-    public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
+    /// <param name="isCaStaged">False if an earlier phase adds the CA and its key to the staging folder.</param>
+    public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members, bool isCaStaged = true)
         => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")
         {
-            Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
+            Preconditions =
+            [
+                .. members.Select(member => (PhaseStep)(token => Task.Run(
+                    isCaStaged ? Of(context, member).RequireSigner : () => member.RequireIssuable(context.Topology), token))),
+            ],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
             Apply = async token =>
             {

@@ -159,14 +159,11 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             + "Its data directory is renamed, not deleted";
     }
 
-    // Returns the member as it will be configured after the repair. If the member gets a new IP address, its SSH target is also changed to
-    // that address, so that SSH does not connect to the old host.
+    // Returns the member as it will be configured after the repair.
     private EtcdMember Repaired()
     {
-        string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;
-        EtcdSshTarget? own = address == member.Address || member.SshTarget is null ? member.SshTarget
-            : member.SshTarget with { HostName = address, HostKeyFingerprint = null };
-        return member.At(address) with { SshTarget = SshTarget ?? own };
+        EtcdMember repaired = Address is null ? member : member.OnHost(Address);
+        return repaired with { SshTarget = SshTarget ?? repaired.SshTarget };
     }
 
     private async Task<bool> HasDivergedDataAsync(CancellationToken cancellationToken)

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -33,7 +32,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreSource? _source;
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
-    private Dictionary<string, KeptManifest> _manifests = [];
+    private string? _undoSnapshot;
+
+    public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
 
     /// <summary>
     /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
@@ -43,70 +44,60 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     /// <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c> or <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
-        RestoreSource source = _source ??= OpenSource(cancellationToken);
+        RestoreCa ca = RequireValidRequest();
         EtcdTopology topology = RecordedSettings.Apply(
             StagedTopology.WithCaKeyHost(context.Topology, StagedTopology.Find(context.StagingPath)), context.StagingPath);
-        var state = new RestoreState(
-            Bootstrapped(topology, InitialClusterToken.New(RandomNumberGenerator.GetBytes)), source,
-            await ObserveHostsAsync(topology, cancellationToken));
+
+        // Verify the snapshot while the hosts are inspected.
+        Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
+        Task<IReadOnlyDictionary<string, RestoreHost>> hosts = ObserveHostsAsync(cancellationToken);
+        await Task.WhenAll(opening, hosts);
+        RestoreSource source = await opening;
+        EtcdTopology desired = request.KeepsOnlySurvivor
+            ? RestoreTopology.Only(topology, topology.Members.First(m => m.Name == request.Survivor)) : topology;
+        string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
+        var state = new RestoreState(Bootstrapped(desired, token), source, ca, await hosts)
+        {
+            Dropped = [.. topology.Members.Except(desired.Members)],
+        };
+
+        // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
+        if (!request.MayBeForeign && !request.IsCopy
+            && !state.Hosts.Values.Any(host => host.Mark?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
+        {
+            source.RequireFrom(request.Original ?? topology, topology);
+        }
+
         await quorumGuard.RequireAsync(state.Members, NextStartRule.WithNewManifest, cancellationToken);
-        if (!QuorumRule.IsMajority(state.Members.Length, topology.Members.Count))
+        if (!QuorumRule.IsMajority(state.Members.Length, desired.Members.Count))
         {
             string names = string.Join(", ", state.Missing.AsEnumerable());
             throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
         }
 
-        state = Resumed(state) ?? state;
-        _manifests = await ReadManifestsAsync(state, cancellationToken);
+        state = await WithManifestsAsync(await WithSizesAsync(Resumed(state) ?? state, cancellationToken), cancellationToken);
         return state with
         {
-            WithoutCertificates = await MemberCertificatesPhase.FindAsync(context.With(state.Desired), state.Members, cancellationToken),
+            IsLive = request.RollsBack && state.Pending.Length > 0
+                && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
+            WithoutCertificates = ca.IsStaged
+                ? await MemberCertificatesPhase.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
+                : state.Members,
         };
     }
 
-    /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>: the cluster has a quorum. <c>QuorumRecoverable</c>: the cluster
-    /// could regain its quorum. <c>SurvivorDataMissing</c>: the member to restore from has no data.</exception>
-    public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
+    public Phase Preflight(RestoreState state)
+        => InstallPhase.Preflight(context, Install(state, state.Desired, state.Pending), anyData: true);
+
+    public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken) => InstallPhase.RequireSameCaAsync(
+        context, Install(state, state.Desired, state.Members), state.Ca.Certificate is { } pem ? Encoding.UTF8.GetBytes(pem) : null,
+        cancellationToken);
+
+    /// <summary>Checks that each host can run a suitable restore tool (etcdutl or etcdctl) from the etcd image.</summary>
+    public async Task FindToolsAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
-        if (now.HasQuorum == true)
+        await ForEachAsync(state, state.Pending, async (session, target, _, token) =>
         {
-            throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
-        }
-
-        // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
-        // restore is not needed.
-        EtcdMember[] able = RestoreRule.Recoverable(
-            context.Topology, state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Stored);
-        if (able.Length > 0)
-        {
-            throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
-        }
-
-        if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
-            && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
-        {
-            throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
-        }
-    }
-
-    public Phase Preflight(RestoreState state) => InstallPhase.Preflight(context, Install(state.Desired, state.Pending), anyData: true);
-
-    public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken)
-        => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
-
-    /// <summary>
-    /// Writes a marker file on each host, so that an interrupted restore can be resumed. Also checks that each host can run a suitable
-    /// restore tool (etcdutl or etcdctl). If the cluster is restored from a surviving member, this method runs before that member is
-    /// stopped.
-    /// </summary>
-    public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
-    {
-        RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
-        {
-            await restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, token);
             RestoreTool tool = await RestoreTool.FindAsync(session, target, context.Log, token);
             _tools[target.Member.Name] = tool.CanBumpRevision || request.MayKeepRevision
                 ? tool
@@ -119,6 +110,34 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
+    /// <summary>
+    /// Writes a marker file on each host, so that an interrupted restore can be resumed. If the cluster is restored from a surviving
+    /// member, this method runs before that member is stopped.
+    /// </summary>
+    public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
+        await ForEachAsync(
+            state, state.Pending, (_, _, restorer, token) => restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, token),
+            cancellationToken);
+    }
+
+    /// <summary>Saves the data that a rollback is about to discard.</summary>
+    public async Task SaveUndoSnapshotAsync(CancellationToken cancellationToken)
+    {
+        _undoSnapshot = await SafetySnapshot.SaveAsync(context, null, cancellationToken, keep: request.SnapshotPath);
+        context.Events.Warning("To undo the rollback, run: " + CommandText.For(
+            context.Topology, "Restore-EtcdCluster",
+            $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"));
+    }
+
+    /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>
+    public async Task StopClusterAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
+        await StopAsync(state, state.ToStop, cancellationToken);
+    }
+
     public Task StopAsync(RestoreState state, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => ForEachAsync(state, members, (session, target, _, token) => StopAsync(session, target, token), cancellationToken);
 
@@ -126,7 +145,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         EtcdMember survivor = state.Source.Survivor!;
         await RequireStoppableAsync(state, cancellationToken);
-        await StopAsync(state, state.Pending.Where(m => m != survivor), cancellationToken);
+        await StopAsync(state, state.ToStop.Where(m => m != survivor), cancellationToken);
         await ForEachAsync(state, [survivor], async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
@@ -174,12 +193,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public async Task SwapDataAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        await RequireStoppableAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
+        if (!state.IsLive)
         {
-            await StopAsync(session, target, token);
-            await restorer.SwapAsync(token);
-        }, cancellationToken);
+            await RequireStoppableAsync(state, cancellationToken);
+            await StopAsync(state, state.ToStop, cancellationToken);
+        }
+
+        await ForEachAsync(state, state.Pending, (_, _, restorer, token) => restorer.SwapAsync(token), cancellationToken);
     }
 
     /// <summary>
@@ -192,14 +212,17 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         EtcdTopology desired = state.Desired;
         await ForEachAsync(state, state.Members, (_, _, restorer, token) => restorer.MarkStartedAsync(token), cancellationToken);
         StagedTopology.Write(desired, context.StagingPath);
+        EtcdMember[] changed =
+            [.. state.Dropped, .. desired.Members.Where((m, i) => i == 0 || request.Original?.Members.Contains(m) == false)];
         TopologyRecorder.RecordInFile(
-            context.Topology, context.StagingPath, file => file.WithMemberOf(desired, desired.Members[0]), context.Events.Warning);
+            context.Topology, context.StagingPath, file => changed.Aggregate(file, (edited, m) => edited.WithMemberOf(desired, m)),
+            context.Events.Warning);
         return await new BackupSchedule(context.With(desired)).AdoptAsync(desired, state.Members, cancellationToken);
     }
 
     public Task StartAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken) => InstallPhase.RunAsync(
-        context, Install(restored, state.Members), new() { Started = token => DisarmAsync(restored, token), TakesFirstBackup = false },
-        cancellationToken);
+        context, Install(state, restored, state.Members),
+        new() { Started = token => DisarmAsync(restored, token), TakesFirstBackup = false }, cancellationToken);
 
     public async Task VerifyAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -271,6 +294,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             Voters = _verified.Voters,
             Serving = _verified.Serving,
             Duration = context.Clock.GetElapsedTime(_start),
+            UndoSnapshotPath = _undoSnapshot,
         });
     }
 
@@ -334,32 +358,51 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreRecord.Folder(state.Desired), "snapshot.db");
 
-    private RestoreSource OpenSource(CancellationToken cancellationToken)
+    private RestoreCa RequireValidRequest()
     {
-        EtcdTopology topology = context.Topology;
-        if (request.ClusterName != topology.ToString())
+        EtcdTopology named = request.IsCopy ? request.Original! : context.Topology;
+        if (request.ClusterName != named.ToString())
         {
-            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, topology) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, named) { Subject = named };
         }
 
-        // Fail if the staging folder has no etcd CA. A restore must not create a new CA, because the API servers trust only the existing CA
-        // and could no longer connect to etcd.
-        context.Staging.Ca.Read(context.Clock.GetUtcNow());
-        _snapshot = request.SnapshotPath is { } path ? OpenSnapshot.Of(path, cancellationToken) : null;
-        RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request, cancellationToken)
-            : topology.Members.FirstOrDefault(m => m.Name == request.Survivor) is { } member ? new(member.Name) { Survivor = member }
-            : throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", topology.Members));
+        RestoreCa ca = RestoreCa.Of(context, request);
+        if (request.SnapshotPath is null && context.Topology.Members.All(m => m.Name != request.Survivor))
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", context.Topology.Members));
+        }
+
         if (!request.MayBeForeign)
         {
-            StagedTopology.RefuseForeign(topology, context.StagingPath);
+            StagedTopology.RefuseForeign(context.Topology, context.StagingPath);
         }
 
-        return source;
+        return ca;
     }
 
-    private async Task<IReadOnlyDictionary<string, RestoreHost>> ObserveHostsAsync(
-        EtcdTopology topology, CancellationToken cancellationToken)
+    private RestoreSource OpenSource(CancellationToken cancellationToken) => request.SnapshotPath is { } path
+        ? RestoreSource.Of(_snapshot ??= OpenSnapshot.Of(path, cancellationToken), request, cancellationToken)
+        : new(request.Survivor!) { Survivor = context.Topology.Members.First(m => m.Name == request.Survivor) };
+
+    private async Task<RestoreState> WithSizesAsync(RestoreState state, CancellationToken cancellationToken)
     {
+        if (state.Source.Survivor is not { } survivor || !state.Pending.Contains(survivor))
+        {
+            return state with { DatabaseSize = state.Source.Content?.DatabaseSize ?? 0 };
+        }
+
+        string path = HostDatabase.PathOf(state.Desired);
+        return state with
+        {
+            DatabaseSize = await HostDatabase.SizeAsync(context.Hosts, survivor, path, cancellationToken) ?? 0,
+            SurvivorVoters =
+                (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Count(m => !m.IsLearner) ?? 0,
+        };
+    }
+
+    private async Task<IReadOnlyDictionary<string, RestoreHost>> ObserveHostsAsync(CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
         var found = new ConcurrentDictionary<string, RestoreHost>(StringComparer.Ordinal);
         var silent = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await context.With(context.Events with { HostFailed = (member, error) => silent[member.Name] = error.Message }).ForEachHostAsync(
@@ -368,11 +411,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             {
                 context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
-                HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-                HostQuery<RestoreRecord?> mark = RestoreRecord.Query(topology);
-                HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
-                HostAnswer answer = await session.QueryAsync([data, mark, state], token);
-                found[member.Name] = new(answer.Of(data), answer.Of(mark), answer.Of(state));
+                found[member.Name] = await session.QueryAsync(RestoreHost.Query(topology, member), token);
             },
             cancellationToken);
         string[] unnamed = [.. silent.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
@@ -385,12 +424,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // is needed because the cluster may have regained its quorum while the snapshot to restore was being uploaded.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        RestoreState now = state with { Hosts = await ObserveHostsAsync(state.Desired, cancellationToken) };
-        await RequireQuorumLostAsync(now, cancellationToken);
-        EtcdMember[] running = [.. state.Pending.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
+        RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
+        await Checks.RequireQuorumLostAsync(now, cancellationToken);
+        EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
         if (running.Length > 0)
         {
-            await quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken);
+            // The guard cannot confirm the state of lost members if they are the majority. The operator has confirmed it instead.
+            await (state.Desired.Members.Count == 1
+                ? quorumGuard.RequireStoppableForRestoreAsync(running, cancellationToken)
+                : quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken));
         }
     }
 
@@ -430,15 +472,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return;
         }
 
-        string alarms = string.Join(", ", armed.Alarms);
-        long quota = armed.DbSizeQuota ?? EtcdQuota.Of(desired, armed.Member!);
-        if (armed.DbSize >= quota)
-        {
-            throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, desired, alarms, armed.DbSize, quota) { Subject = desired };
-        }
-
+        // The restore has checked before its first change that the database is smaller than the quota.
         context.Events.Warning(
-            $"The snapshot contains the alarm {alarms}. "
+            $"The snapshot contains the alarm {string.Join(", ", armed.Alarms)}. "
             + "Disarming the alarm, because the restored database is smaller than its quota.");
         foreach ((string id, EtcdAlarmKind alarm)
             in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
@@ -447,18 +483,26 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
-    private PlanRequest Install(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new()) { Kept = _manifests };
+    private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)
+        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests };
 
     // A manifest that was moved aside counts if an interrupted restore moved it, or if it has this cluster's token, as after an uninstall.
-    private async Task<Dictionary<string, KeptManifest>> ReadManifestsAsync(RestoreState state, CancellationToken cancellationToken)
+    private async Task<RestoreState> WithManifestsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         KeptManifest?[] found = await Task.WhenAll(state.Members.Select(member => KeptManifests.ForIdentityAsync(
             context.With(state.Desired), member, member,
             pod => pod.Settings.GetValueOrDefault("name") == member.Name && (state.Hosts[member.Name].Mark is not null
                 || pod.Settings.GetValueOrDefault(MemberArguments.InitialClusterToken) == context.Topology.InitialClusterToken),
             cancellationToken)));
-        return state.Members.Zip(found).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Name, pair => pair.Second!);
+        Dictionary<string, KeptManifest> kept =
+            state.Members.Zip(found).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Name, pair => pair.Second!);
+        state = state with { Manifests = kept };
+        foreach (EtcdMember member in state.Members.Where(m => state.DatabaseSize >= state.KeptQuota(m)))
+        {
+            kept[member.Name] = kept[member.Name] with { RaisesQuota = true };
+        }
+
+        return state;
     }
 
     private Task ForEachAsync(
@@ -468,7 +512,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             members,
             (member, session, token) =>
             {
-                MemberTarget target = Install(state.Desired, state.Members).Target(member, session);
+                MemberTarget target = Install(state, state.Desired, state.Members).Target(member, session);
                 return work(session, target, new DataRestorer(session, target), token);
             },
             cancellationToken);

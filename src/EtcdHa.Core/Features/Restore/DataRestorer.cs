@@ -54,8 +54,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     /// <summary>
     /// Deletes the files of an earlier, interrupted restore from the host if they came from a snapshot whose checksum is not
-    /// <paramref name="sha256"/>. This can happen when the cluster is restored from a surviving member's database, because that database may
-    /// have changed since the interruption.
+    /// <paramref name="sha256"/>. This can happen when the cluster is restored from a surviving member's database, because that database
+    /// may have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(string sha256, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",

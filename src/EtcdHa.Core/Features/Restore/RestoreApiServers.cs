@@ -1,26 +1,46 @@
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Restarts the API servers after etcd has been restored, because their caches still hold data from before the restore. A problem with an
-/// API server never stops the restore. Such problems are reported after the restore.
+/// Restarts the API servers after etcd has been restored, because their caches still hold data from before the restore. An API server also
+/// gets new endpoints or certificates if the restore has made its own useless. A problem with an API server never stops a restore that has
+/// begun. Such problems are reported after the restore.
 /// </summary>
+/// <param name="context">The restored cluster.</param>
 /// <param name="open">Connects to a control plane host.</param>
-internal sealed class RestoreApiServers(
-    EtcdTopology topology, Func<EtcdSshTarget, CancellationToken, Task<ApiServerHost>> open, TimeSpan timeout, RunEvents events,
-    TimeProvider clock)
+internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarget, CancellationToken, Task<ControlPlaneHost>> open)
 {
-    private readonly List<ApiServerHost> _servers = [];
+    private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
 
-    /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
-    public string OutageNotice => new ApiServerRollout(_servers, timeout, clock).OutageNotice;
+    /// <summary>The restored cluster's CA certificate in PEM format; null if a new CA will be created.</summary>
+    public string? Ca { get; init; }
 
-    public IEnumerable<string> RestartableHosts => Restartable.Select(server => server.HostName);
+    /// <summary>The members that have no host yet.</summary>
+    public IReadOnlyList<EtcdMember> Missing { get; init; } = [];
+
+    /// <summary>The client URLs that the cluster had before the restore or at the time of the snapshot.</summary>
+    public IReadOnlyList<string> OldEndpoints { get; init; } = [];
+
+    /// <summary>Whether the operator has moved the cluster, so that an API server with only old endpoints belongs to it too.</summary>
+    public bool FollowsAddresses { get; init; }
+
+    /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
+    public string OutageNotice => new ApiServerRollout(_servers, context.Settings.HealthTimeout, context.Clock).OutageNotice;
+
+    public IReadOnlyList<EtcdPhaseChange> Changes =>
+    [
+        .. On(s => s.NeedsFiles, $"replace the etcd CA and client certificate in {Topology.ControlPlaneCertificatesDirectory}"),
+        .. On(s => s.NeedsEndpoints, $"set --etcd-servers to {string.Join(',', Present.ClientUrls())}, also in {KubeadmConfigMap.Name}"),
+        .. On(_ => true, "restart the API server"),
+    ];
 
     /// <summary>The message that tells the operator which Kubernetes components still have to be restarted after the etcd
     /// restore.</summary>
@@ -40,17 +60,36 @@ internal sealed class RestoreApiServers(
             string why = string.Join(" ", _failures.Select(f => f.Error.Message));
             return _failures.Count == 0 ? null
                 : new EtcdClusterException(
-                    _failures[0].Error, EtcdError.RestoreApiServerRestartFailed, topology, left, why)
-                { Subject = topology };
+                    _failures[0].Error, EtcdError.RestoreApiServerRestartFailed, Topology, left, why)
+                { Subject = Topology };
         }
     }
 
-    private ApiServerHost[] Restartable => [.. _servers.Where(server => server.RestartObstacle is null)];
+    private EtcdTopology Topology => context.Topology;
+
+    private EtcdTopology Present => Topology with { Members = [.. Topology.Members.Except(Missing)] };
+
+    private Server[] Restartable => [.. _servers.Where(server => server.Host.ApiServer.RestartObstacle is null)];
+
+    /// <summary>Checks that no API server would be taken away from an etcd cluster that still works.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>.</exception>
+    public async Task RequireOriginalGoneAsync(CancellationToken cancellationToken)
+    {
+        foreach (Server server in _servers.Where(s => !s.UsesMembers))
+        {
+            if (await server.IsReadyAsync(cancellationToken) == true)
+            {
+                string endpoints = string.Join(", ", server.Host.ApiServer.Found.Manifest!.Servers);
+                throw new EtcdClusterException(
+                    EtcdError.RestoreOriginalRunning, Topology, $"the API server on {server.HostName} is ready, and uses {endpoints}");
+            }
+        }
+    }
 
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        foreach (EtcdSshTarget target in topology.ControlPlaneHosts())
+        foreach (EtcdSshTarget target in Topology.ControlPlaneHosts())
         {
             int known = _servers.Count;
             try
@@ -61,7 +100,7 @@ internal sealed class RestoreApiServers(
             {
                 bool isInspected = _servers.Count > known;
                 _failures.Add((isInspected ? _servers[^1].HostName : target.ToString(), e));
-                events.Warning($"The API server on {_failures[^1].Host} will not be restarted after the restore. {e.Message}");
+                context.Events.Warning($"The API server on {_failures[^1].Host} will not be restarted after the restore. {e.Message}");
             }
         }
     }
@@ -73,33 +112,111 @@ internal sealed class RestoreApiServers(
         // server's cache would keep data from before the restore, which is worse than a short outage.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
-        async Task ApplyAsync(ApiServerHost server)
+        if (_servers.FirstOrDefault(s => s.NeedsEndpoints && _restarted.Contains(s.HostName)) is { } updated)
         {
-            events.Progress(null, $"Restarting the API server on {server.HostName}");
-            await server.RestartAsync(cancellationToken);
+            await UpdateKubeadmConfigAsync(updated.Host.Session, cancellationToken);
+        }
+
+        async Task ApplyAsync(Server server)
+        {
+            ControlPlaneHost host = server.Host;
+            context.Events.Progress(null, $"Restarting the API server on {server.HostName}");
+            if (server.NeedsFiles)
+            {
+                host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
+            }
+
+            if (server.NeedsEndpoints)
+            {
+                var update = new ApiServerUpdate(Present, context.StagingPath, host.Client, host.ApiServer, context.Log)
+                {
+                    Endpoints = Present.ClientUrls(),
+                    AlwaysRestarts = true,
+                };
+                await update.ObserveAsync(mayBeOthers: true, cancellationToken);
+                await update.RunAsync(host.Member, cancellationToken);
+            }
+            else
+            {
+                await host.ApiServer.RestartAsync(cancellationToken);
+            }
+
             _restarted.Add(server.HostName);
         }
     }
 
-    private async Task InspectAsync(ApiServerHost host, CancellationToken cancellationToken)
-    {
-        await host.InspectAsync(cancellationToken);
+    private EtcdPhaseChange[] On(Func<Server, bool> isAffected, string action)
+        => Change.OnHosts(Restartable.Where(isAffected).Select(server => server.HostName), action);
 
-        // Restart an API server only if its etcd endpoints include at least one restored member. This rule protects the production API
-        // servers when a restore is tested on separate hosts. The topology for such a test may be a copy of the production topology that
-        // still lists the production control plane hosts.
-        if (host.Found.Manifest is { } manifest
-            && !ControlPlaneInspector.UsesMembers(
-                (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))
+    private async Task InspectAsync(ControlPlaneHost host, CancellationToken cancellationToken)
+    {
+        await host.ApiServer.InspectAsync(cancellationToken);
+        var server = new Server(host, UsesMembers: true, NeedsEndpoints: false, NeedsFiles: false);
+        if (host.ApiServer.Found.Manifest is { } manifest)
         {
-            events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
-                + $"{string.Join(", ", manifest.Servers)}. "
-                + "To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
+            IReadOnlyList<EtcdExternalEndpoint> rows =
+                (await ControlPlaneInspector.InspectApiServerAsync(host.Session, Topology, cancellationToken)).Rows;
+            bool usesMembers = ControlPlaneInspector.UsesMembers(rows);
+            bool hasOldEndpoints = rows.Any(row => row is { Source: EtcdExternalSource.Manifest, State: EtcdExternalState.NotMember }
+                && OldEndpoints.Contains(row.Endpoint));
+
+            // A topology that the operator has edited for a drill may still list the production control plane. Its API servers use none of
+            // the restored members, and must not be changed.
+            if (!usesMembers && !(FollowsAddresses && hasOldEndpoints))
+            {
+                context.Events.Warning($"The API server on {host.Name} will not be restarted, because it uses no member of {Topology}: "
+                    + $"{string.Join(", ", manifest.Servers)}. "
+                    + "To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
+                return;
+            }
+
+            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken));
         }
-        else if (host.Exists)
+
+        if (host.ApiServer.Exists)
         {
-            _servers.Add(host);
-            host.RequireRestartable();
+            _servers.Add(server);
+            host.ApiServer.RequireRestartable();
         }
+    }
+
+    private async Task<bool> TrustsOtherCaAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        const string CaName = KubeadmCertificates.CaName;
+        IReadOnlyDictionary<string, PlacedCertificate> found = await session.QueryAsync(
+            PlacedCertificate.Query(Topology.ControlPlaneCertificatesDirectory, [CaName]), cancellationToken);
+        return Ca is null || (found.TryGetValue(CaName, out PlacedCertificate? ca) && !ca.Overlaps(new(Ca, default)));
+    }
+
+    // kubeadm would write the old endpoints into the manifest again at the next upgrade.
+    private async Task UpdateKubeadmConfigAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        string why = "";
+        try
+        {
+            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
+            {
+                var update = new KubeadmConfigUpdate(Present, context.StagingPath, session, found);
+                await update.ObserveAsync(cancellationToken);
+                if (await update.RunAsync(cancellationToken) is not null)
+                {
+                    return;
+                }
+            }
+        }
+        catch (EtcdHaException e)
+        {
+            why = " " + e.Message;
+        }
+
+        context.Events.Warning($"kubeadm's ClusterConfiguration was not updated.{why} "
+            + $"If kubeadm manages this control plane, run: {CommandText.For(Topology, "Update-EtcdExternalConfig")}");
+    }
+
+    private sealed record Server(ControlPlaneHost Host, bool UsesMembers, bool NeedsEndpoints, bool NeedsFiles) : IApiServer
+    {
+        public string HostName => Host.Name;
+
+        public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => Host.ApiServer.IsReadyAsync(cancellationToken);
     }
 }

@@ -1,13 +1,16 @@
+using System.Globalization;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Rebuilds a cluster that has lost its quorum. The data comes from a snapshot or from one surviving member. First, the restored data is
+/// Rebuilds or rolls back a cluster. The data comes from a snapshot or from one surviving member. First, the restored data is
 /// written to every host, next to the host's old data. Then the old members are stopped, and the restored data replaces their old data. The
 /// restored cluster has a new initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual
 /// steps of the restore.
@@ -16,7 +19,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 {
     private const string Stop = "stop etcd and move its manifest aside";
 
-    private readonly ControlPlaneHosts _controlPlane = new(context);
+    private ControlPlaneHosts? _controlPlane;
 
     private RestoreApiServers _apiServers = null!;
 
@@ -25,22 +28,37 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     protected override async ValueTask CloseAsync()
     {
         Restore.Dispose();
-        await _controlPlane.DisposeAsync();
+        await (_controlPlane?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
     protected override ProcedurePlan Plan(RestoreState state)
     {
         (EtcdTopology desired, EtcdMember[] open, string folder) = (state.Desired, state.Pending, RestoreRecord.Folder(state.Desired));
-        EtcdMember[] empty = [.. open.Where(member => state.Hosts[member.Name].Data.Metadata is null)];
+        EtcdMember[] empty = [.. state.ToStop.Where(member => !state.IsLive && state.Hosts[member.Name].Data.Metadata is null)];
+        EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = open.Contains(state.Source.Survivor);
         return new(Summary(state),
         [
             Restore.Preflight(state),
-            MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates),
-            new("prepare", "Record on the hosts that a restore is in progress, and find etcd's restore tool")
+            new("find-restore-tool", "Check that the hosts can run the restore tool of the etcd image")
             {
-                Preconditions = [token => Restore.RequireQuorumLostAsync(state, token)],
-                Pending = Change.On(open, $"create {folder}, and pull the etcd image if it is missing"),
+                Preconditions =
+                [
+                    token => state.IsLive
+                        ? QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, token)
+                        : Restore.Checks.RequireQuorumLostAsync(state, token),
+                    Restore.Checks.RequireOriginalGoneAsync,
+                    token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
+                    token => _apiServers.RequireOriginalGoneAsync(token),
+                ],
+                Pending = Change.On(open, "pull the etcd image if it is missing"),
+                Apply = token => Restore.FindToolsAsync(state, token),
+            },
+            state.Ca.Phase(Context.With(desired), request.NewFile),
+            MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates, state.Ca.IsStaged),
+            new("prepare", "Record on the hosts that a restore is in progress")
+            {
+                Pending = Change.On(open, $"create {folder}"),
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
@@ -53,7 +71,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
             new Phase("stop-survivor", $"Stop all members. Stop member {state.Source.Survivor} last, and keep its database for the restore")
             {
-                Pending = Change.On(open.Except(empty), Stop),
+                Pending = stops,
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
             new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it to a folder beside the old data")
@@ -61,17 +79,26 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(open, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
-            new("swap-data", "Verify again that the old cluster has no quorum, and replace the old data with the restored data")
+
+            // The snapshot is saved last, so that it misses as few writes as possible.
+            SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive),
+            new Phase("stop-cluster", "Stop all members. The cluster is unavailable until they have started again")
+            {
+                Pending = stops,
+                Apply = token => Restore.StopClusterAsync(state, token),
+            }.When(state.IsLive),
+            new("swap-data", (state.IsLive ? "Replace" : "Verify again that the old cluster has no quorum, and replace")
+                + " the old data with the restored data")
             {
                 Pending =
                 [
-                    .. Change.On(stopsSurvivor ? [] : open.Except(empty), Stop),
+                    .. stopsSurvivor || state.IsLive ? [] : stops,
                     .. Change.On(open, $"rename {UnixPath.Join(desired.DataDirectory, "member")}, and put the new data in its place"),
                 ],
                 Apply = token => Restore.SwapDataAsync(state, token),
                 IsPointOfNoReturn = true,
             },
-            new("update-topology", "Record the restored cluster's initial-cluster-token and ID in the topology")
+            new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token => Topology = await Restore.RecordAsync(state, token),
@@ -88,38 +115,86 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
             new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{_apiServers.OutageNotice}")
             {
-                Pending = Change.OnHosts(_apiServers.RestartableHosts, "restart the API server"),
+                Pending = _apiServers.Changes,
                 Apply = _apiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
-            }.When(_apiServers.RestartableHosts.Any() || _apiServers.Failure is not null),
+            }.When(_apiServers.Changes.Count > 0 || _apiServers.Failure is not null),
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
                 Apply = token =>
                 {
-                    Context.Events.Warning(_apiServers.Advice);
+                    if (!request.IsCopy)
+                    {
+                        Context.Events.Warning(_apiServers.Advice);
+                    }
+
                     return Restore.CleanUpAsync(state, Topology, token);
                 },
             },
-        ]);
+        ])
+        {
+            Details = open.Length == 0 ? null : Consequences(state),
+            Lock = state.Dropped.Count == 0 ? null
+                : token => Context.LockReachableAsync([.. Topology.Members.Where(m => state.Hosts.ContainsKey(m.Name))], token),
+        };
     }
 
     protected override async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
-        _apiServers = new(
-            state.Desired, async (host, token) => (await _controlPlane.OpenAsync(host, token)).ApiServer, Context.Settings.HealthTimeout,
-            Context.Events, Context.Clock);
+        ControlPlaneHosts hosts = _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
+        _apiServers = new(Context.With(state.Desired), hosts.OpenAsync)
+        {
+            Ca = state.Ca.Certificate,
+            Missing = state.Missing,
+            OldEndpoints =
+            [
+                .. (request.Original ?? Context.Topology).ClientUrls(),
+                .. state.Source.Content?.Members.SelectMany(member => member.ClientUrls) ?? [],
+            ],
+            FollowsAddresses = request is { Original: not null, IsCopy: false },
+        };
         await _apiServers.InspectAsync(cancellationToken);
         return state;
     }
 
-    private static string Summary(RestoreState state) => state.Pending.Length == 0
-        ? $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced"
-        : $"Restore the cluster on {string.Join(", ", state.Members.AsEnumerable())} from {state.Source}. "
-            + "The old data is renamed, not deleted"
-            + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
-            + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
+    private string Summary(RestoreState state)
+    {
+        string hosts = string.Join(", ", state.Members.Select(m => request.Original is null ? m.Name : $"{m} ({m.Address})"));
+        string what = request.IsCopy ? $"Create {state.Desired}, a copy of {request.Original}, on {hosts} from"
+            : state.IsLive ? $"Roll back the running cluster {state.Desired} to"
+            : state.Dropped.Count > 0 ? $"Restore {hosts} as a cluster of one member from"
+            : $"Restore the cluster on {hosts} from";
+        return state.Pending.Length == 0
+            ? $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced"
+            : $"{what} {state.Source}. The old data is renamed, not deleted"
+                + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
+                + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
+    }
+
+    // Returns the lines of the plan that say what is lost, and what else the operator should know before confirming.
+    private string Consequences(RestoreState state)
+    {
+        string taken = request.SnapshotPath is { } path && new BackupFiles(path).Read() is { } backup
+            ? string.Create(CultureInfo.InvariantCulture, $", taken {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z") : "";
+        string?[] lines =
+        [
+            "Data loss: " + (request.IsCopy ? $"none. {request.Original} and its control plane are not contacted."
+                : state.Source.Content is { } content ? $"all writes since the snapshot (revision {content.Revision}{taken})."
+                : $"all writes that had not reached {state.Source.Survivor}."),
+            state.IsLive ? "Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it."
+                : request.RollsBack ? "Undo: no snapshot can be saved, because the cluster has no quorum."
+                : null,
+            state.Dropped.Count == 0 ? null
+                : $"Members: {string.Join(", ", state.Dropped)} will be removed from the topology. The cluster tolerates no failure "
+                    + "until you add members with Add-EtcdMember.",
+            !state.Ca.IsNew || request.IsCopy ? null
+                : $"Certificates: {Context.StagingPath} has no CA, so a new CA is created. Clients that are not in the topology's "
+                    + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.",
+        ];
+        return string.Join('\n', lines.OfType<string>());
+    }
 
     // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.
     private Task ReportApiServers()

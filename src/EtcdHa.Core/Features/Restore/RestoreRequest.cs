@@ -27,4 +27,22 @@ internal sealed record RestoreRequest(string ClusterName)
     /// option raises the etcd revision of the restored data. Without the option, clients can see the revision decrease.
     /// </summary>
     public bool MayKeepRevision { get; init; }
+
+    /// <summary>Whether the restore may replace the data of a cluster that has a quorum.</summary>
+    public bool RollsBack { get; init; }
+
+    /// <summary>Whether the restored cluster consists only of the <see cref="Survivor"/>.</summary>
+    public bool KeepsOnlySurvivor { get; init; }
+
+    /// <summary>Whether the topology describes a copy of the <see cref="Original"/> cluster.</summary>
+    public bool IsCopy { get; init; }
+
+    /// <summary>The topology before the members got new addresses; null if the command changes no address.</summary>
+    public EtcdTopology? Original { get; init; }
+
+    /// <summary>The topology to write to its file before the restore, because the file does not exist yet; otherwise null.</summary>
+    public EtcdTopology? NewFile { get; init; }
+
+    /// <summary>The absolute path of the CA's private key, for a staging folder that lacks it; otherwise null.</summary>
+    public string? CaKeyPath { get; init; }
 }

@@ -24,16 +24,24 @@ internal sealed record RestoreSource(string Id)
     /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
     /// <param name="file">The snapshot file. It is left open.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
-    public static RestoreSource Of(OpenSnapshot file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)
+    public static RestoreSource Of(OpenSnapshot file, RestoreRequest request, CancellationToken cancellationToken)
     {
         EtcdSnapshot found = file.Read(cancellationToken);
         bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
-        string? why = !isIntact ? string.Join("; ", found.Findings)
-            : request.MayBeForeign ? null : RestoreRule.WhyForeign(found, topology);
-        return why is null
+        return isIntact
             ? new(found.Sha256) { File = file.Content, Content = found }
-            : throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, why) { Subject = found };
+            : throw Rejected(found, string.Join("; ", found.Findings));
+    }
+
+    /// <summary>Checks that the snapshot was taken from one of the given clusters.</summary>
+    /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
+    public void RequireFrom(params EtcdTopology[] clusters)
+    {
+        if (Content is { } snapshot && clusters.All(cluster => RestoreRule.WhyForeign(snapshot, cluster) is not null))
+        {
+            throw Rejected(snapshot, RestoreRule.WhyForeign(snapshot, clusters[0])!);
+        }
     }
 
     /// <summary>
@@ -72,4 +80,7 @@ internal sealed record RestoreSource(string Id)
 
     /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
+
+    private static EtcdClusterException Rejected(EtcdSnapshot snapshot, string why)
+        => new(EtcdError.SnapshotRejected, snapshot.Path, why) { Subject = snapshot };
 }

@@ -19,6 +19,19 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>Checks what is known about the restore tool without running it.</summary>
+    /// <exception cref="EtcdHostException"><c>RestoreToolUnavailable</c>, <c>RevisionBumpUnsupported</c>.</exception>
+    public static void Require(KubeletFacts facts, EtcdTopology topology, EtcdMember member, string hostName, bool mayKeepRevision)
+    {
+        RunnerOf(facts, topology, member, hostName);
+        if (!mayKeepRevision && EtcdImage.VersionIn(EtcdImage.For(topology)) is { Major: 3 } version
+            && version is { Minor: < 4 } or { Minor: 4, Build: < 27 } or { Minor: 5, Build: < 10 })
+        {
+            string tool = version.Minor < 5 ? "etcdctl" : "etcdutl";
+            throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, hostName, tool) { Subject = member };
+        }
+    }
+
     /// <summary>
     /// Finds out whether the member's etcd image restores snapshots with etcdutl or with etcdctl. The image is pulled first if the host
     /// lacks it. The member itself is not changed.
@@ -30,12 +43,12 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
     {
         await ImagePuller.PullAsync(session, target, PullTime, log, cancellationToken);
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
-        if (ImagePuller.RunnerOf(facts, EtcdImage.For(target.Topology), RestoreRecord.Folder(target.Topology)) is not { } functions)
-        {
-            throw Missing($"the host has none of these tools: {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))}");
-        }
+        string functions = RunnerOf(facts, target.Topology, target.Member, session.HostName);
 
-        string findScript = functions + """
+        // The restore's own folder does not exist yet, so the container gets an empty one.
+        string findScript = functions + $$"""
+            folder=$(mktemp -d /run/etcdha-restore.XXXXXX)
+            {{PosixShell.AtExit("rmdir -- \"$folder\"")}}
             for program in etcdutl etcdctl; do
                 if help=$(run "$program" snapshot restore --help 2>&1); then
                     printf 'program|%s\n' "$program"
@@ -50,9 +63,13 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
             "find etcd's restore tool", findScript, QueryTimeout, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Answer.Value("program") is { } program
             ? new(functions, program, answer.Answer.Value("bump") is not null)
-            : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));
-
-        EtcdHostException Missing(string why)
-            => new(EtcdError.RestoreToolUnavailable, session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
+            : throw Missing(target.Topology, target.Member, session.HostName, RemoteText.LastLines(answer.ErrorOutput.Span));
     }
+
+    private static string RunnerOf(KubeletFacts facts, EtcdTopology topology, EtcdMember member, string hostName)
+        => ImagePuller.RunnerOf(facts, EtcdImage.For(topology), RestoreRecord.Folder(topology)) ?? throw Missing(
+            topology, member, hostName, $"the host has none of these tools: {string.Join(", ", ImageTool.Names.Except(["crictl"]))}");
+
+    private static EtcdHostException Missing(EtcdTopology topology, EtcdMember member, string hostName, string why)
+        => new(EtcdError.RestoreToolUnavailable, hostName, EtcdImage.For(topology), why) { Subject = member };
 }

@@ -18,7 +18,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             missing_mounts "$1" "$2"
             if [ ! -d "$1" ]; then echo 'data|absent|'; return 0; fi
             if [ ! -d "$1/member" ]; then echo 'data|empty|'; return 0; fi
-            database=$1/member/snap/db
+            database=$1/member/snap/db restored=$1/restore/started
             set -- "$2"/*.wal
             while [ $# -gt 3 ]; do shift; done
             written=
@@ -29,6 +29,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             done
             printf 'data|member|%s\n' "$written"
             [ ! -e {{MemberSteps.ManifestPath}} ] && [ ! -e {{MemberSteps.StoppedManifestPath}} ] && [ -f "$database" ] || return 0
+            [ ! -e "$restored" ] || return 0
             tr '\000' '\n' < "$database" | grep -ao '{"id":[0-9]*,"peerURLs":\[[^]]*\]' | sort -u | sed -n '1,256s/^/listed|/p'
         }
 
@@ -37,7 +38,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// <summary>
     /// The etcd member list from the database in this data directory, one member per line. Each line is the member's JSON record, truncated
     /// after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only if the host has no etcd manifest, because
-    /// reading it requires a slow scan of the whole database.
+    /// reading it requires a slow scan of the whole database. It is not read while restored members start, because their IDs are known.
     /// </summary>
     public string Listed { get; init; } = "";
 

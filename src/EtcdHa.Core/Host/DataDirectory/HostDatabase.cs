@@ -21,6 +21,11 @@ internal static class HostDatabase
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
         => ReadAsync(hosts, member, path, file => SnapshotContent.ReadMembers(file, cancellationToken), cancellationToken);
 
+    /// <summary>Reads the size that counts toward the quota, in bytes. The file is larger, because bbolt allocates space ahead.</summary>
+    /// <inheritdoc cref="PositionAsync" path="/returns"/>
+    public static Task<long?> SizeAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+        => ReadAsync<long?>(hosts, member, path, file => new BoltDatabase(file, cancellationToken).Length, cancellationToken);
+
     private static async Task<T?> ReadAsync<T>(
         ClusterHosts hosts, EtcdMember member, string path, Func<Stream, T> read, CancellationToken cancellationToken)
     {

@@ -11,7 +11,9 @@ internal static class EtcdQuota
     public const long Default = 2L << 30;
 
     /// <summary>Returns the maximum size of a member's database (quota-backend-bytes), in bytes.</summary>
-    public static long Of(EtcdTopology topology, EtcdMember member)
-        => long.TryParse(member.ExtraValue(topology, Flag), NumberStyles.None, CultureInfo.InvariantCulture, out long quota) && quota > 0
-            ? quota : Default;
+    public static long Of(EtcdTopology topology, EtcdMember member) => Parse(member.ExtraValue(topology, Flag));
+
+    /// <summary>Returns the quota, in bytes, for a value of the flag. etcd uses its default if the flag is missing or 0.</summary>
+    public static long Parse(string? value)
+        => long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out long quota) && quota > 0 ? quota : Default;
 }

@@ -41,6 +41,17 @@ internal static class MemberArguments
         Patches = [.. member.Patches.Select(patch => patch with { Content = AddressOf(member).Replace(patch.Content, address) })],
     };
 
+    /// <summary>Returns a member on a different host. Its SSH target also changes, so that SSH does not connect to the old host.</summary>
+    /// <exception cref="EtcdTopologyException">The address is invalid.</exception>
+    public static EtcdMember OnHost(this EtcdMember member, string address)
+    {
+        address = TopologyRules.ValidateMember(member with { Address = address }).Address;
+        return address == member.Address ? member : member.At(address) with
+        {
+            SshTarget = member.SshTarget is null ? null : member.SshTarget with { HostName = address, HostKeyFingerprint = null },
+        };
+    }
+
     /// <summary>Checks whether a text, such as a flag's value or a patch, contains the member's IP address.</summary>
     public static bool IsMentionedIn(this EtcdMember member, string text) => AddressOf(member).IsMatch(text);
 

@@ -3,7 +3,7 @@ using System.Runtime.ExceptionServices;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>Connects a <see cref="RemoteStream"/> to one execution of its script.</summary>
-/// <param name="stop">Stops the script. It is cancelled if a callback fails, or if no data moves for <paramref name="idleTimeout"/>.</param>
+/// <param name="stop">Stops the script if a callback fails, or if no data moves for <paramref name="idleTimeout"/>.</param>
 internal sealed class StreamTransfer(RemoteStream stream, CancellationTokenSource stop, TimeSpan idleTimeout)
 {
     private readonly object _lock = new();

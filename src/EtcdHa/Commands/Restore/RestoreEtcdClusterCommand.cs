@@ -3,19 +3,27 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Restores a cluster from a backup snapshot or from a surviving member, for disaster recovery after the quorum is lost.</summary>
+/// <summary>Restores a cluster from a backup or a surviving member, rolls back a running cluster, or creates a copy for a drill.</summary>
 /// <remarks>
 /// <para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run
-/// Get-EtcdRecoveryOption first to compare the ways to recover the cluster.</para>
-/// <para>The cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have
-/// their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that
-/// an old member on that host must never contact the restored cluster.</para>
-/// <para>The cmdlet verifies the snapshot before it changes anything. On every host, the cmdlet then restores the snapshot into a new
-/// directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet
+/// Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</para>
+/// <para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough
+/// members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember.
+/// The reason is that an old member on that host must never contact the restored cluster.</para>
+/// <para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet
+/// creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath.
+/// Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</para>
+/// <para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the
+/// disk space. Snapshots may be compressed with gzip, zstd or zip.</para>
+/// <para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's
+/// etcd image. When all hosts have the restored data, the cmdlet
 /// stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</para>
 /// <para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member
 /// accepts a write.</para>
@@ -30,7 +38,8 @@ namespace EtcdHa.Commands;
 /// <para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
-/// <para>See about_EtcdHa_DisasterRecovery.</para>
+/// <para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and
+/// about_EtcdHa_RestoreDrill.</para>
 /// </remarks>
 /// <example>
 /// <summary>Restore from a snapshot after all hosts were reinstalled</summary>
@@ -48,6 +57,26 @@ namespace EtcdHa.Commands;
 /// <para>Restores the cluster from the data of infra0. The host of infra2 is lost. When you have a replacement host, add infra2 again with
 /// Repair-EtcdMember.</para>
 /// </example>
+/// <example>
+/// <summary>Roll back a running cluster</summary>
+/// <code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback</code>
+/// <para>Saves a snapshot of the current data, and then replaces the data with the newest backup in the folder.</para>
+/// </example>
+/// <example>
+/// <summary>Rebuild a cluster from a backup folder alone</summary>
+/// <code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</code>
+/// <para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</para>
+/// </example>
+/// <example>
+/// <summary>Bring back the only survivor</summary>
+/// <code>Restore-EtcdCluster ./etcd.yaml -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod</code>
+/// <para>Restores infra0 as a cluster of one member. Add members afterwards with Add-EtcdMember.</para>
+/// </example>
+/// <example>
+/// <summary>Create a copy for a drill</summary>
+/// <code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</code>
+/// <para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</para>
+/// </example>
 [Cmdlet(
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfSnapshot)]
@@ -58,16 +87,25 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private const string OfBackup = "Backup";
     private const string OfMember = "FromMember";
 
-    private string? _snapshotPath;
+    private RestoreRequest? _request;
 
-    /// <summary>The path of the snapshot file on the workstation.</summary>
+    /// <summary>
+    /// The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.
+    /// </summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfSnapshot)]
+    [Parameter(Position = 0, ParameterSetName = OfBackup)]
+    [Parameter(
+        Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfMember)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
+
+    /// <summary>
+    /// The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
 
-    /// <summary>
-    /// The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with
-    /// -Topology.
-    /// </summary>
+    /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
     public EtcdBackup? Backup { get; set; }
 
@@ -78,13 +116,52 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     /// <summary>
     /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,
-    /// separated by commas.
+    /// separated by commas. With -CopyName, specify the name of the original cluster.
     /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[] ClusterName { get; set; } = [];
 
-    /// <summary>The members whose hosts are permanently lost. They must be fewer than half of the members.</summary>
+    /// <summary>
+    /// Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the
+    /// staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.
+    /// </summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    public SwitchParameter Rollback { get; set; }
+
+    /// <summary>
+    /// Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members
+    /// whose hosts are unreachable with -LostMember.
+    /// </summary>
+    [Parameter(ParameterSetName = OfMember)]
+    public SwitchParameter SingleMember { get; set; }
+
+    /// <summary>
+    /// New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member
+    /// still runs at its old address.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    public string[] Address { get; set; } = [];
+
+    /// <summary>
+    /// Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control
+    /// plane and no backup schedule. The cmdlet does not connect to the original cluster.
+    /// </summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup), ValidateNotNullOrEmpty]
+    public string? CopyName { get; set; }
+
+    /// <summary>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup), ValidateNotNullOrEmpty]
+    [PSDefaultValue(Help = "the current location; with -CopyName, a folder of that name")]
+    public string? Destination { get; set; }
+
+    /// <summary>
+    /// The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    public string? CaKeyPath { get; set; }
+
+    /// <summary>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</summary>
     [Parameter, ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string[] LostMember { get; set; } = [];
@@ -120,41 +197,87 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override string Activity => "Restoring the cluster";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
+        => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]) { RollsBack = Rollback };
 
     // Skip the usual check that the staging folder and the topology have the same initial-cluster-token. A mismatch does not matter here,
     // because a restore generates a new token.
     private protected override StagingUse Staging => StagingUse.None;
 
-    private protected override void Collect()
-    {
-        // Refuse to restore with the topology that was saved inside the backup; the operator must specify the current topology file. The
-        // saved topology may be outdated. The restore also needs the operator's file, to record the new cluster ID in it.
-        if (Backup is not null && ReferenceEquals(Topology, Backup.Topology) && Topology.Path is null)
-        {
-            throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, Backup.Path);
-        }
-
-        string path = Backup?.Path ?? SnapshotPath;
-        string? file = path.Length > 0 ? FilePaths.Existing(this, path, literal: true)[0] : null;
-        _snapshotPath = _snapshotPath is null || _snapshotPath == file
-            ? file
-            : throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _snapshotPath, file);
-    }
-
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
-    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RestoreProcedure(
-        context,
-        // Join the -ClusterName values with commas. An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and
-        // PowerShell splits that argument into an array.
-        new(string.Join(',', ClusterName))
+    private protected override void Begin() => this.Require(ClusterName, () =>
+    {
+        bool isCopy = CopyName is not null;
+        string? conflict = isCopy && Address.Length == 0 ? "-CopyName requires -Address"
+            : isCopy && (Rollback || CaKeyPath is not null) ? "-CopyName cannot be combined with -Rollback or -CaKeyPath"
+            : Address.Length > 0 && (Rollback || SingleMember) ? "-Address cannot be combined with -Rollback or -SingleMember"
+            : Address.Any(pair => pair.StartsWith(FromMember + "=", StringComparison.Ordinal)) ? "-Address cannot move the survivor"
+            : LostMember.Contains(FromMember) ? "the member in -FromMember cannot be in -LostMember"
+            : null;
+        if (conflict is not null)
         {
-            SnapshotPath = _snapshotPath,
+            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, conflict);
+        }
+    });
+
+    private protected override void Collect()
+    {
+        // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
+        string name = string.Join(',', ClusterName);
+        string? file = (Backup?.Path ?? SnapshotPath) is { Length: > 0 } path ? FilePaths.Existing(this, path, literal: true)[0] : null;
+        file = Directory.Exists(file) ? RestoreTopology.NewestBackupIn(file, name) : file;
+        if (_request is not null && _request.SnapshotPath != file)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
+        }
+
+        _request = ResolveTopology(new(name)
+        {
+            SnapshotPath = file,
             Survivor = FromMember,
             LostMembers = LostMember,
             SkipsHashCheck = SkipHashCheck,
             MayBeForeign = AllowForeignSnapshot,
             MayKeepRevision = AllowOldRevision,
+            RollsBack = Rollback,
+            KeepsOnlySurvivor = SingleMember,
+            IsCopy = CopyName is not null,
+            CaKeyPath = CaKeyPath is null ? null : FilePaths.Existing(this, CaKeyPath, literal: true)[0],
         });
+    }
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new RestoreProcedure(context, _request!);
+
+    // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.
+    private RestoreRequest ResolveTopology(RestoreRequest request)
+    {
+        EtcdNameValue[] addresses = [.. Address.Select(pair => new EtcdNameValue(pair))];
+        string path = Path.Combine(FilePaths.New(this, Destination ?? CopyName ?? "."), RestoreTopology.FileName);
+        string staging = FilePaths.New(this, StagingPath ?? Path.Combine(Path.GetDirectoryName(path)!, CommandText.StagingName));
+        EtcdTopology? given = MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
+        EtcdTopology? existing = (given is null || CopyName is not null) && File.Exists(path)
+            ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
+        if (CopyName is not null)
+        {
+            EtcdTopology source = given ?? RestoreTopology.SavedWith(request.SnapshotPath!, WriteWarning);
+            EtcdTopology copy = existing ?? RestoreTopology.CopyOf(source, CopyName, addresses) with { Path = path };
+            RestoreTopology.RequireSeparate(source, copy, CopyName, staging);
+            Topology = RestoreTopology.WithAddresses(copy, addresses);
+            RestoreTopology.RequireSeparate(source, Topology, CopyName, staging);
+            return request with { Original = source, NewFile = existing is null ? copy : null };
+        }
+
+        // The topology in a backup may be older than the one that a staging folder was made for.
+        bool isNew = given is null && existing is null;
+        if (isNew && StagedTopology.Find(staging) is not null)
+        {
+            throw new EtcdTopologyException(
+                EtcdError.RestoreTopologyRequired, request.SnapshotPath, $"the staging folder {staging} belongs to another topology file");
+        }
+
+        EtcdTopology original = given ?? existing ?? RestoreTopology.SavedWith(request.SnapshotPath!, WriteWarning) with { Path = path };
+        Topology = addresses.Length == 0 ? original : RestoreTopology.WithAddresses(original, addresses);
+        return request with { Original = addresses.Length == 0 ? null : original, NewFile = isNew ? original : null };
+    }
 }

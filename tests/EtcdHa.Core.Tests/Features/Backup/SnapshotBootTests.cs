@@ -1,7 +1,6 @@
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Tests.Cluster.Etcd;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
@@ -61,12 +60,14 @@ public sealed class SnapshotBootTests : IDisposable
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, quotaBytes: 200_000, host: host);
         string saved = etcd.PathOf("saved.db");
-        foreach (string key in (string[])["a", "b", "c"])
+
+        // etcd compares the quota with the committed size, and commits only every 100 ms. A snapshot forces a commit.
+        foreach (string key in (string[])["a", "b", "c", "c"])
         {
             await etcd.EtcdctlAsync("put", key, new string('x', 100_000));
+            await etcd.EtcdctlAsync("snapshot", "save", saved);
         }
 
-        await etcd.EtcdctlAsync("snapshot", "save", saved);
         Assert.NotEmpty(SnapshotVerifier.Read(saved, TestContext.Current.CancellationToken).Alarms);
         host.Around("export ETCDCTL_CERT=/missing.crt ETCDCTL_KEY=/missing.key");
 

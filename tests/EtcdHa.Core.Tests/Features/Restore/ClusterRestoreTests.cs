@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
@@ -36,7 +35,7 @@ public sealed class ClusterRestoreTests
             var context = new ClusterContext(cluster.Topology, cluster.StagingPath, hosts, health) { Events = events };
             using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
             RestoreState shown = await restore.ObserveAsync(Token);
-            await restore.RequireQuorumLostAsync(shown, Token);
+            await restore.Checks.RequireQuorumLostAsync(shown, Token);
             foreach (int member in away)
             {
                 Directory.Move(cluster[member]["/var/lib/away"], cluster[member]["/var/lib/etcd/member/wal"]);
@@ -96,8 +95,14 @@ public sealed class ClusterRestoreTests
         using var file = OpenSnapshot.Of(files["a.db"], Token);
         EtcdTopology topology = Samples.Page() with { Members = [new("other", "192.0.2.1")] };
 
-        string? Error(bool isForeign, bool skipsHash) => ErrorOf(
-            () => RestoreSource.Of(file, topology, new("prod") { MayBeForeign = isForeign, SkipsHashCheck = skipsHash }, Token));
+        string? Error(bool isForeign, bool skipsHash) => ErrorOf(() =>
+        {
+            RestoreSource source = RestoreSource.Of(file, new("prod") { SkipsHashCheck = skipsHash }, Token);
+            if (!isForeign)
+            {
+                source.RequireFrom(topology);
+            }
+        });
 
         Assert.Equal("SnapshotRejected", Error(isForeign: false, skipsHash: true));
         Assert.Equal(cut == 0 ? null : "SnapshotRejected", Error(isForeign: true, skipsHash: false));

@@ -3,7 +3,6 @@ using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
 

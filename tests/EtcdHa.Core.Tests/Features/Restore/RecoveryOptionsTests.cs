@@ -41,9 +41,20 @@ public sealed class RecoveryOptionsTests
     }
 
     [Fact]
-    public void No_restore_is_listed_while_it_would_be_refused() => Assert.All(
-        [[ModelHost.Healthy, PoweredOff, PoweredOff], [ModelHost.Healthy, ModelHost.Healthy with { Pod = Pod.Stopped }, Wiped]],
-        (ModelHost[] hosts) => Assert.DoesNotContain(Options(ModelFacts.Of(new(hosts))), o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)));
+    public void No_restore_is_listed_while_it_would_be_refused() => Assert.DoesNotContain(
+        Options(ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy with { Pod = Pod.Stopped }, Wiped]))),
+        o => o.Command.StartsWith("Restore-", StringComparison.Ordinal));
+
+    [Fact]
+    public void U4_The_only_restore_without_a_majority_of_hosts_is_that_of_a_single_member()
+    {
+        IReadOnlyList<EtcdRecoveryOption> found = Options(ModelFacts.Of(new([ModelHost.Healthy, PoweredOff, PoweredOff])));
+
+        Assert.Equal(EtcdRecoveryMethod.Start, found[0].Method);
+        Assert.Contains(
+            "-FromMember infra0 -SingleMember", Assert.Single(found, o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)).Command,
+            StringComparison.Ordinal);
+    }
 
     private static IReadOnlyList<EtcdRecoveryOption> Options(StatusFacts facts) => RecoveryOptions.Of(facts, _ => null);
 }

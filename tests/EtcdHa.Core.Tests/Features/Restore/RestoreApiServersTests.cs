@@ -10,9 +10,8 @@ public sealed class RestoreApiServersTests
     {
         var topology = new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
         List<string> warnings = [];
-        var servers = new RestoreApiServers(
-            topology, (host, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, host), TimeSpan.Zero, new RunEvents { Warning = warnings.Add },
-            TimeProvider.System);
+        var context = new ClusterContext(topology, "/staging", null!, null!) { Events = new() { Warning = warnings.Add } };
+        var servers = new RestoreApiServers(context, (host, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, host));
 
         await servers.InspectAsync(TestContext.Current.CancellationToken);
         await servers.RestartAsync(TestContext.Current.CancellationToken);

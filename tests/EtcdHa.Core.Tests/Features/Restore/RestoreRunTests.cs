@@ -104,15 +104,47 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Restored_data_that_fills_the_quota_keeps_its_alarm_and_the_new_cluster_ID_is_recorded()
+    public async Task Data_that_exceeds_the_quota_is_refused_before_any_change_and_restored_after_the_topology_raises_the_quota()
+    {
+        await BuildAsync(t => t with { ExtraArgs = [new(EtcdQuota.Flag, "8192")] });
+
+        await RequireRefusedAsync("RestoreQuotaExceeded", Survivor);
+
+        Cluster.Topology = Cluster.Topology with { ExtraArgs = [new(EtcdQuota.Flag, "100000000")] };
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+        Assert.All(Hosts, host => Assert.Contains($"--{EtcdQuota.Flag}=100000000", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Too_little_disk_space_is_refused_before_any_change()
     {
         await BuildAsync();
-        (_etcd.HasNoSpaceAlarm, _etcd.DbSize) = (true, EtcdQuota.Of(Cluster.Topology, Cluster.Member));
+        Hosts[1].Install("stat", "case $* in *'%a * %S'*) echo '1000 * 4096' ;; *) exec /usr/bin/stat \"$@\" ;; esac");
 
-        EtcdOperationError error = Assert.Single((await RestoreAsync(Survivor)).Errors);
+        await RequireRefusedAsync("RestoreDiskTooSmall", Survivor);
+    }
 
-        Assert.Equal(("RestoreQuotaExceeded", true), (error.ErrorId, _etcd.HasNoSpaceAlarm));
-        Assert.Equal(_etcd.Running!.ClusterId, StagedTopology.Read(Cluster.StagingPath).ClusterId);
+    [Theory]
+    [InlineData("3.4.37-0", true, "SnapshotVersionTooNew")]
+    [InlineData("3.5.9-0", false, "RevisionBumpUnsupported")]
+    public async Task An_unsuitable_etcd_version_is_refused_before_any_change(string tag, bool fromSnapshot, string expected)
+    {
+        await BuildAsync(t => t with { KubernetesVersion = "v1.31.14", ImageTag = tag });
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+
+        await RequireRefusedAsync(
+            expected, fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true } : Survivor);
+    }
+
+    [Fact]
+    public async Task A_new_CA_is_refused_while_a_host_has_the_old_one()
+    {
+        await BuildAsync();
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+        Directory.Delete(Cluster.StagingPath, recursive: true);
+
+        await RequireRefusedAsync("HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true });
+        Assert.False(Directory.Exists(Cluster.StagingPath));
     }
 
     [Fact]
@@ -197,6 +229,15 @@ public sealed class RestoreRunTests : IAsyncDisposable
     private static bool HasManifest(TestHost host) => File.Exists(host[MemberSteps.ManifestPath]);
 
     private static string FailedPhase(EtcdOperation restore) => restore.Phases.Single(phase => phase.Outcome == EtcdPhaseOutcome.Failed).Id;
+
+    private async Task RequireRefusedAsync(string errorId, RestoreRequest request)
+    {
+        EtcdOperation restore = await RestoreAsync(request);
+
+        Assert.Equal([errorId], restore.ErrorIds().Distinct());
+        Assert.Equal(EtcdRunOutcome.Refused, restore.Outcome);
+        Assert.All(Hosts, host => Assert.Equal((true, false), (HasManifest(host), Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)]))));
+    }
 
     private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true)
     {

@@ -136,7 +136,7 @@ public sealed class SurfaceTests : CommandTest
         Assert.Equal(["RestoreSourceAmbiguous"], Session.Invoke($"$backups | {Restore}").ErrorIds);
 
         Session.Runspace.SessionStateProxy.SetVariable("saved", BackupAt("a.db") with { Topology = One<EtcdTopology>(WithoutSsh) });
-        Assert.Equal(["RestoreTopologyRequired"], Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Confirm:$false").ErrorIds);
+        Assert.Equal(["RestoreTopologyRequired"], Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Destination ./new -Confirm:$false").ErrorIds);
     }
 
     [Fact]

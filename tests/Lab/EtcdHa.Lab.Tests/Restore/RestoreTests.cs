@@ -162,24 +162,16 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
     [LabFact]
     [Soak]
-    public void Data_that_fills_the_quota_serves_once_that_is_raised_and_the_topologys_file_is_of_use_meanwhile()
+    public void U4_A_topology_that_lists_only_the_survivor_is_restored()
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept survivor");
-        long revision = Revision(topology);
-        RaiseNoSpace(topology);
         Wipe(_hosts[1], _hosts[2]);
-        _session.Set("topology", topology with { IsTokenGenerated = false, ExtraArgs = [new("quota-backend-bytes", "8192")] });
-        const string Import = "$topology = Import-EtcdTopology \"$staging.yaml\"";
-        _session.Run($"$topology | Export-EtcdTopology -Path \"$staging.yaml\"; {Import}").RequireNoErrors();
+        _session.Set("topology", topology with { Members = [topology.Members[0]] });
 
-        Assert.Equal("RestoreQuotaExceeded", Refusal("-FromMember infra0"));
+        EtcdClusterRestore restored = Assert.Single(Run("-FromMember infra0", "infra0").RequireNoErrors().As<EtcdClusterRestore>());
 
-        Assert.NotEmpty(_session.Run($"{Import}; $topology | Get-EtcdAlarm -StagingPath $staging").RequireNoErrors().Output);
-        _session.Set("topology", _session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
-        EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
-        RequireWhole(restored);
-        Assert.Equal((revision, ""), (restored.RestoredRevision, Etcdctl(topology, "alarm list")));
+        Assert.Equal((1, "survivor"), (restored.Voters, Etcdctl(topology, "get kept --print-value-only")));
     }
 
     public void Dispose() => _session.Dispose();

@@ -22,7 +22,7 @@ public sealed class SequenceTests(OwnClusters clusters)
     [LabFact]
     [Soak]
     public void A_restore_that_was_killed_before_it_started_the_members_is_finished_without_an_error()
-        => Replay("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=8.0; recover");
+        => Replay("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=9.0; recover");
 
     // Shortened from seed 3002.
     [LabFact]

@@ -1,0 +1,62 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>The CA of a restored cluster: the one in the staging folder, the old one with a key from the operator, or a new one.</summary>
+/// <param name="Certificate">The CA certificate in PEM format; null if a new CA will be created.</param>
+/// <param name="Files">The certificate and the key to import into the staging folder; null if nothing is imported.</param>
+internal sealed record RestoreCa(string? Certificate, (string Certificate, string Key)? Files)
+{
+    public bool IsNew => Certificate is null;
+
+    /// <summary>Whether the staging folder already has everything that it will have of the CA.</summary>
+    public bool IsStaged => !IsNew && Files is null;
+
+    /// <summary>Chooses the CA and validates its files. Changes nothing.</summary>
+    /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>, or the CA or its key is invalid.</exception>
+    public static RestoreCa Of(ClusterContext context, RestoreRequest request)
+    {
+        (StagingFolder folder, DateTimeOffset now) = (context.Staging, context.Clock.GetUtcNow());
+        bool isStaged = folder.HasCertificates || File.Exists(folder.CaCertificatePath);
+
+        // An import that was interrupted between the key and the certificate is repeated.
+        if (request.CaKeyPath is { } key && !(File.Exists(folder.CaCertificatePath) && folder.Ca.Read(now).KeyPath is not null))
+        {
+            string certificate = File.Exists(folder.CaCertificatePath) || request.SnapshotPath is null
+                ? folder.CaCertificatePath : new BackupFiles(request.SnapshotPath).CaCertificatePath;
+            return new(StagedCa.RequireImportable(certificate, key, now), (certificate, key));
+        }
+
+        // A surviving member or a running cluster has certificates of the existing CA, so a new CA is never the right choice for them.
+        return new(isStaged || request.SnapshotPath is null || request.RollsBack ? folder.Ca.ReadPair(now).CertificatePem : null, null);
+    }
+
+    /// <summary>Returns the phase that creates the files that a new workstation lacks.</summary>
+    public Phase Phase(ClusterContext context, EtcdTopology? newFile) => new("set-up-workstation", "Create the topology file and the CA")
+    {
+        Pending = Change.OnWorkstation(
+        [
+            .. newFile is null ? [] : (string[])[$"create {newFile.Path}"],
+            .. IsStaged ? [] : (string[])[$"{(IsNew ? "create a new CA" : "import the old CA and its key")} in {context.StagingPath}"],
+        ]),
+        Apply = async token =>
+        {
+            if (newFile is not null)
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(newFile.Path)!);
+                TopologyStore.Export(newFile, newFile.Path!, withSchema: false, replace: false);
+            }
+
+            if (Files is var (certificate, key))
+            {
+                context.Staging.Ca.Import(certificate, key, context.Clock.GetUtcNow(), force: false);
+            }
+            else if (IsNew)
+            {
+                await context.Staging.Ca.EnsureAsync(context.Topology, context.Clock.GetUtcNow(), token);
+            }
+        },
+    };
+}

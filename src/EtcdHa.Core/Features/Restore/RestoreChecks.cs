@@ -1,0 +1,154 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>The checks that a restore makes before its first change.</summary>
+internal sealed class RestoreChecks(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard)
+{
+    // etcd preallocates two files of 64 MB for its write-ahead log.
+    private const long LogBytes = 128 << 20;
+
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+
+    private Task? _originalIsGone;
+
+    /// <summary>Returns the state of the cluster whose data is replaced; null if it cannot be queried for lack of certificates.</summary>
+    public async Task<EtcdQuorum?> ObserveQuorumAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
+        }
+        catch (EtcdCertificateException) when (state.Hosts.Values.All(host => !host.State.IsRunning))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>: the cluster has a quorum. <c>QuorumRecoverable</c>: the cluster
+    /// could regain its quorum. <c>SurvivorDataMissing</c>: the member to restore from has no data.</exception>
+    public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);
+        if (now?.HasQuorum == true)
+        {
+            throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
+        }
+
+        // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
+        // restore is not needed. An interrupted rollback has stopped the members on purpose.
+        EtcdMember[] able = RestoreRule.Recoverable(
+            context.Topology, state.ToStop.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Stored);
+        if (QuorumRule.IsMajority(able.Length, Math.Max(context.Topology.Members.Count, state.SurvivorVoters))
+            && !(request.RollsBack && state.IsResumed))
+        {
+            throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
+        }
+
+        if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
+            && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
+        {
+            throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
+        }
+    }
+
+    /// <summary>Checks that no member still runs on a host that the restore replaces. Two clusters would otherwise serve clients.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>.</exception>
+    public Task RequireOriginalGoneAsync(CancellationToken cancellationToken) => _originalIsGone ??= request is
+    { IsCopy: false, Original: { } original }
+        ? Task.WhenAll(original.Members.Where(old => context.Topology.Members.All(m => m.Address != old.Address))
+            .Select(old => RequireGoneAsync(original, old, cancellationToken)))
+        : Task.CompletedTask;
+
+    /// <summary>Checks the etcd version, the quota, the restore tool and the disk space.</summary>
+    /// <exception cref="EtcdHaException"><c>SnapshotVersionTooNew</c>, <c>RestoreQuotaExceeded</c>, <c>RevisionBumpUnsupported</c>,
+    /// <c>RestoreToolUnavailable</c>, <c>RestoreDiskTooSmall</c>.</exception>
+    public void RequireRestorable(RestoreState state)
+    {
+        string image = EtcdImage.For(state.Desired);
+        Version? version = EtcdImage.VersionIn(image);
+        if (state.Source.Content is { } content && EtcdImage.MinorOf(content.StorageVersion ?? content.ClusterVersion) is { } minor
+            && minor > version?.Minor)
+        {
+            throw new EtcdClusterException(EtcdError.SnapshotVersionTooNew, content.Path, $"3.{minor}", version) { Subject = content };
+        }
+
+        foreach (EtcdMember member in state.Pending)
+        {
+            (RestoreHost host, string name) = (state.Hosts[member.Name], context.Hosts.NameOf(member));
+            long quota = EtcdQuota.Of(state.Desired, member);
+            if (state.DatabaseSize >= Math.Max(quota, state.KeptQuota(member) ?? 0))
+            {
+                throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, member, state.DatabaseSize, quota) { Subject = member };
+            }
+
+            RestoreTool.Require(host.Kubelet, state.Desired, member, name, request.MayKeepRevision);
+
+            // The survivor's snapshot is a hard link to its database.
+            long needed = ((member == state.Source.Survivor ? 1 : 2) * state.DatabaseSize) + LogBytes;
+            RequireSpace(name, state.Desired.DataDirectory, needed, host.FreeBytes);
+        }
+
+        if (state.IsLive || state.Source.Survivor is not null)
+        {
+            long needed = state.IsLive ? state.Hosts.Values.Max(host => host.DatabaseFileSize) ?? 0 : state.DatabaseSize;
+            RequireSpace("workstation", context.StagingPath, needed, FreeBytes(context.StagingPath));
+        }
+    }
+
+    private static void RequireSpace(string host, string path, long needed, long? free)
+    {
+        if (free < needed)
+        {
+            throw new EtcdHostException(
+                EtcdError.RestoreDiskTooSmall, host, path, EtcdHealthText.Size(needed), EtcdHealthText.Size(free.Value));
+        }
+    }
+
+    // Returns null for a file system that does not report its size, such as a Windows network share.
+    private static long? FreeBytes(string folder)
+    {
+        try
+        {
+            return new DriveInfo(folder) is { TotalSize: > 0 } drive ? drive.AvailableFreeSpace : null;
+        }
+        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    // Queries the old host over SSH and through etcd's API, because a new workstation may be able to use only one of them.
+    private async Task RequireGoneAsync(EtcdTopology original, EtcdMember old, CancellationToken cancellationToken)
+    {
+        EtcdMember host = old with { Name = old.Address };
+        Task<HostEtcd?> overSsh = context.Hosts.TryQueryAsync(host, HostEtcd.Query(original, old), ProbeTime, cancellationToken);
+        string? responding = await ClusterIdAsync();
+        string? running = await overSsh is { MayRun: true, DataIds: { } ids } ? EtcdIds.Hex(ids.ClusterId) : null;
+        await context.Hosts.CloseAsync(host);
+        if (responding is not null || (running is not null && running == (original.ClusterId ?? running)))
+        {
+            throw new EtcdClusterException(EtcdError.RestoreOriginalRunning, original, $"{old} still runs on {old.Address}");
+        }
+
+        async Task<string?> ClusterIdAsync()
+        {
+            try
+            {
+                return !context.Staging.HasCertificates ? null
+                    : (await context.Etcd.CheckAsync(original with { Members = [old] }, cancellationToken))[0].ClusterId;
+            }
+            catch (EtcdCertificateException)
+            {
+                return null;
+            }
+        }
+    }
+}

@@ -1,0 +1,143 @@
+using System.Security.Cryptography;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Derives the topology of a restored cluster from the operator's topology or from the one in a backup.</summary>
+internal static class RestoreTopology
+{
+    /// <summary>The name of the topology file that a restore creates.</summary>
+    public const string FileName = "etcd.yaml";
+
+    /// <summary>Returns the newest verified backup of a cluster in a folder.</summary>
+    /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>.</exception>
+    public static string NewestBackupIn(string folder, string cluster)
+    {
+        IReadOnlyList<EtcdBackup> all = BackupFiles.FindIn(folder);
+        return all.FirstOrDefault(backup => backup.Cluster == cluster && backup.IsVerified)?.Path ?? throw new EtcdStagingException(
+            EtcdError.RestoreBackupNotFound, folder, cluster,
+            string.Join(", ", all.Where(b => b.IsVerified).Select(b => b.Cluster).Distinct().DefaultIfEmpty("none")));
+    }
+
+    /// <summary>Reads the topology that was saved with a snapshot. SSH files that this workstation lacks are left out.</summary>
+    /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>: no topology was saved.</exception>
+    public static EtcdTopology SavedWith(string snapshotPath, Action<string> warn)
+    {
+        EtcdTopology saved = new BackupFiles(snapshotPath).ReadTopology()
+            ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no topology was saved with it");
+        SortedSet<string> missing = new(StringComparer.Ordinal);
+        EtcdTopology usable = saved with
+        {
+            Ssh = Options(saved.Ssh),
+            ControlPlane = saved.ControlPlane?.Select(Target).ToArray(),
+            Members = [.. saved.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : Target(m.SshTarget) })],
+        };
+        if (missing.Count > 0)
+        {
+            warn($"The topology in the backup refers to SSH files that this workstation does not have: {string.Join(", ", missing)}. "
+                + "Your OpenSSH configuration and default files are used instead.");
+        }
+
+        return usable;
+
+        EtcdSshTarget Target(EtcdSshTarget target)
+            => Options(target) with { ConfigFile = target.ConfigFile is { } file && Exists(file) ? file : null };
+
+        T Options<T>(T ssh)
+            where T : EtcdSshOptions
+        {
+            EtcdSshOptions options = ssh;
+            return (T)(options with
+            {
+                IdentityFile = Existing(ssh.IdentityFile),
+                CertificateFile = Existing(ssh.CertificateFile),
+                KnownHostsFile = Existing(ssh.KnownHostsFile),
+                JumpHost = ssh.JumpHost?.Select(Target).ToArray(),
+            });
+        }
+
+        string[]? Existing(IReadOnlyList<string>? files) => files?.Where(Exists).ToArray() is { Length: > 0 } found ? found : null;
+
+        bool Exists(string file)
+        {
+            bool exists = file == "none" || file.StartsWith('~') || File.Exists(file);
+            missing.UnionWith(exists ? [] : [file]);
+            return exists;
+        }
+    }
+
+    /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
+    /// <param name="addresses">Pairs of a member name and an IP address.</param>
+    /// <exception cref="EtcdTopologyException"><c>MemberNotFound</c>, or the resulting topology is invalid.</exception>
+    public static EtcdTopology WithAddresses(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)
+    {
+        RequireMembers(topology, addresses);
+        return TopologyRules.Validate(topology with
+        {
+            Members = [.. topology.Members.Select(m => addresses.LastOrDefault(a => a.Name == m.Name) is { } a ? m.OnHost(a.Value) : m)],
+        }).Topology;
+    }
+
+    /// <summary>
+    /// Returns the topology of a copy, with only the members in <paramref name="addresses"/>. The copy has nothing that leads to the
+    /// original: no control plane, no backup schedule, no DNS names, no extra SANs, and no host with a CA key.
+    /// </summary>
+    public static EtcdTopology CopyOf(EtcdTopology original, string name, IReadOnlyList<EtcdNameValue> addresses)
+    {
+        EtcdTopology copy = original with
+        {
+            Name = name,
+            ClusterId = null,
+            InitialClusterToken = InitialClusterToken.New(RandomNumberGenerator.GetBytes),
+            IsTokenGenerated = false,
+            ControlPlane = [],
+            BackupSchedule = null,
+            CaKeyHost = EtcdTopology.NoCaKeyHost,
+            ServerCertSans = [],
+            PeerCertSans = [],
+            Members = [.. original.Members.Select(m => m with { DnsName = null, ServerCertSans = [], PeerCertSans = [] })],
+        };
+        RequireMembers(original, addresses);
+        return WithAddresses(copy with { Members = [.. copy.Members.Where(m => addresses.Any(a => a.Name == m.Name))] }, addresses);
+    }
+
+    /// <summary>Checks that a copy shares neither its name, nor a host, nor its staging folder with the original.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoreCopyNotSeparate</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
+    public static void RequireSeparate(EtcdTopology original, EtcdTopology copy, string name, string stagingPath)
+    {
+        string[] used =
+        [
+            .. original.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
+            .. original.ControlPlaneHosts().Select(host => host.HostName),
+        ];
+        string? why = name == original.ToString() ? "the copy has the same name"
+            : copy.Name != name ? $"{copy.Path} describes the cluster {copy}"
+            : copy.Members.FirstOrDefault(m => used.Contains(m.Address)) is { } shared ? $"the original uses the host {shared.Address}"
+            : copy.ClusterId is not null && copy.ClusterId == original.ClusterId ? $"{copy.Path} has the original's cluster ID"
+            : null;
+        if (why is not null)
+        {
+            throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
+        }
+
+        StagedTopology.RefuseForeign(copy, stagingPath);
+    }
+
+    /// <summary>Returns the topology without the other members.</summary>
+    public static EtcdTopology Only(EtcdTopology topology, EtcdMember member) => topology with
+    {
+        Members = [member],
+        CaKeyHost = topology.CaKeyHost is null || topology.HoldsCaKey(member) ? topology.CaKeyHost : EtcdTopology.NoCaKeyHost,
+    };
+
+    private static void RequireMembers(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)
+    {
+        if (addresses.FirstOrDefault(pair => topology.Members.All(m => m.Name != pair.Name)) is { } unknown)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNotFound, unknown.Name, string.Join(", ", topology.Members));
+        }
+    }
+}

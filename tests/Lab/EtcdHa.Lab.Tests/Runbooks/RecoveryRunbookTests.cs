@@ -1,0 +1,157 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Runbooks;
+
+public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
+{
+    private const string Restore = "Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Confirm:$false";
+
+    [LabFact]
+    public void Roll_back_a_running_cluster()
+    {
+        using IDisposable apiServer = InstallAndBackUp();
+        Assert.Equal("ClusterHasQuorum", ErrorOf($"Import-EtcdTopology ./etcd.yaml | {Restore}"));
+
+        // A member that the topology omits would keep running with the old data.
+        Assert.Equal("LocalStateStale", ErrorOf(
+            $"$t = Import-EtcdTopology ./etcd.yaml; $t.Members = [EtcdHa.EtcdMember[]] $t.Members[0, 1]; $t | {Restore} -Rollback"));
+        using (Faults.StoppedKubelet(Members[2]))
+        {
+            Assert.Equal("QuorumAtRisk", ErrorOf($"{Restore} -Rollback"));
+        }
+
+        string stale = ApiServer.ReadyProcess(ControlPlane);
+        using RunbookRun runbook = Open("rollback.md");
+
+        runbook.RunUntil("the rollback is finished");
+        RequireCluster(Members, kept: "original");
+        Assert.NotEqual(stale, ApiServer.ReadyProcess(ControlPlane));
+
+        runbook.RunToEnd();
+        RequireCluster(Members, kept: "after-backup");
+    }
+
+    [LabFact]
+    [Soak]
+    public void Rebuild_a_cluster_from_a_backup()
+    {
+        using IDisposable apiServer = InstallAndBackUp();
+        string oldCa = ControlPlane.Sha256($"{Pki}/etcd/ca.crt");
+        File.Copy($"{Workstation.Folder}/etcd-staging/pki/etcd/ca.key", $"{Workstation.Folder}/ca.key");
+        LoseEverything();
+        using RunbookRun runbook = Open("rebuild.md");
+
+        runbook.RunUntil("everything is lost again");
+        RequireCluster(Members);
+        Assert.Equal(oldCa, Members[0].Sha256($"{Pki}/etcd/ca.crt"));
+        RequireApiServerUses(Members);
+
+        LoseEverything();
+        runbook.RunToEnd();
+        LabHost[] hosts = [Members[0], Members[1], Spare];
+        RequireCluster(hosts);
+        RequireApiServerUses(hosts);
+        Assert.NotEqual(oldCa, ControlPlane.Sha256($"{Pki}/etcd/ca.crt"));
+        Assert.Contains(Spare.Address, ControlPlane.Root("cat /run/configmap.json"), StringComparison.Ordinal);
+        Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
+
+        void LoseEverything()
+        {
+            MemberData.LoseHost(Members);
+            Succeed("Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
+        }
+    }
+
+    [LabFact]
+    [Soak]
+    public void A_cluster_moves_to_other_addresses_only_after_the_original_is_gone()
+    {
+        Succeed($"""
+            New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 `
+                -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
+            Install-EtcdCluster ./etcd.yaml -SkipHostCheck -Confirm:$false
+            """);
+        Members[0].Ctl("ctl put kept original");
+        Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
+        string move = $"{Restore} -Address infra0={Spare.Address}";
+
+        Assert.Equal("RestoreOriginalRunning", ErrorOf(move));
+        Assert.Equal("RestoreOriginalRunning", ErrorOf(move + " -Destination ./new"));
+        Assert.False(Directory.Exists($"{Workstation.Folder}/new"));
+
+        MemberData.LoseHost(Members[0]);
+        Succeed(move);
+        RequireCluster([Spare]);
+        Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
+    }
+
+    [LabFact]
+    public void Restore_a_copy_for_a_drill()
+    {
+        using IDisposable apiServer = InstallAndBackUp();
+        const string Copy = Restore + " -CopyName drill";
+        Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Members[1].Address}"));
+        Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={ControlPlane.Address}"));
+        Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Spare.Address} -Destination ."));
+        Assert.Equal("StagingFolderClusterMismatch", ErrorOf($"{Copy} -Address infra0={Spare.Address} -StagingPath ./etcd-staging"));
+        string[] before = Original();
+        using RunbookRun runbook = Open("restore-drill.md");
+
+        runbook.RunUntil("the copy is running");
+        RequireCluster([Spare], kept: "original");
+        Assert.NotEqual(Members[0].Sha256($"{Pki}/etcd/ca.crt"), Spare.Sha256($"{Pki}/etcd/ca.crt"));
+
+        runbook.RunToEnd();
+        Assert.Equal(before, Original());
+        RequireCluster(Members, kept: "after-backup");
+
+        string[] Original() =>
+        [
+            File.ReadAllText(Workstation.TopologyFile), File.ReadAllText($"{Workstation.Folder}/etcd-staging/topology.yaml"),
+            ApiServer.ReadyProcess(ControlPlane), .. Members.Select(host => host.Root("pgrep -x etcd; ls /var/lib/etcd")),
+        ];
+    }
+
+    [LabFact]
+    [Soak]
+    public void U4_Bring_back_the_last_member()
+    {
+        using IDisposable apiServer = InstallAndBackUp();
+        try
+        {
+            LabEnvironment.Lab("cut", "infra1");
+            LabEnvironment.Lab("cut", "infra2");
+            Assert.Contains("-SingleMember", Succeed("(Get-EtcdRecoveryOption ./etcd.yaml).Command -join ';'").As<string>().Single(), StringComparison.Ordinal);
+            using RunbookRun runbook = Open("last-member.md");
+
+            runbook.RunUntil("a new host is ready");
+            RequireCluster([Members[0]], kept: "after-backup");
+            RequireApiServerUses([Members[0]]);
+
+            runbook.RunToEnd();
+        }
+        finally
+        {
+            LabEnvironment.Lab("on", "infra1");
+            LabEnvironment.Lab("on", "infra2");
+        }
+
+        RequireCluster([Members[0], Spare], kept: "after-backup");
+        RequireApiServerUses([Members[0], Spare]);
+    }
+
+    private string ErrorOf(string script)
+    {
+        EtcdHa.Tests.Engine.ScriptResult result = Workstation.Session.Run(script, OperatorFolder.Timeout);
+        return (result.Terminating?.ErrorRecord ?? (result.Errors is [var first, ..] ? first : null))?.FullyQualifiedErrorId.Split(',')[0] ?? "";
+    }
+
+    private IDisposable InstallAndBackUp()
+    {
+        Install();
+        IDisposable apiServer = StartApiServer();
+        Succeed("Backup-EtcdCluster ./etcd.yaml ./backups -Compression Zstd");
+        Members[0].Ctl("ctl put kept after-backup --command-timeout=30s");
+        return apiServer;
+    }
+}
