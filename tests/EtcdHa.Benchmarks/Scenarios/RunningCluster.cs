@@ -69,17 +69,11 @@ internal static class RunningCluster
     /// <summary>Each cluster has its own folder and its own connections, 20 ms away; behind all are the same three hosts.</summary>
     public static async IAsyncEnumerable<Row> ManyAsync(Bench bench)
     {
+        yield return await TenDistantAsync(bench);
         LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];
         try
         {
-            await NewCluster.BuildAsync(bench.Warm, clusters[0], NewCluster.Install);
-            foreach (LabCluster cluster in clusters[1..])
-            {
-                await cluster.DescribeAsync();
-                await Programs.RunAsync("cp", "", "-a", clusters[0].Staging, cluster.Staging);
-                await bench.Warm.RunAsync($"{cluster.Topology} | New-EtcdKubeadmConfig");
-            }
-
+            await InstallAsCopiesAsync(bench, clusters);
             foreach (string cmdlet in (string[])[SecondRun, "Get-EtcdCluster"])
             {
                 foreach (int count in (int[])[1, 10, 100])
@@ -98,6 +92,36 @@ internal static class RunningCluster
         finally
         {
             Array.ForEach(clusters, cluster => cluster.Dispose());
+        }
+    }
+
+    private static async Task<Row> TenDistantAsync(Bench bench)
+    {
+        LabCluster[] clusters = [.. Enumerable.Range(0, 10).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(100)))];
+        try
+        {
+            await InstallAsCopiesAsync(bench, clusters);
+            await bench.Warm.RunAsync($"$clusters = & {{ {string.Join("; ", clusters.Select(c => c.Topology))} }}");
+            List<double>[] took = await Rounds.TakeAsync(
+                5, () => bench.Warm.RunAsync($"$clusters | {SecondRun}"), () => bench.Warm.RunAsync($"$clusters[0] | {SecondRun}"));
+            await clusters[0].ResetAsync();
+            return new("second run over 10 clusters, round trips of 100 ms", took[0], "one cluster", took[1]) { Target = 3 };
+        }
+        finally
+        {
+            Array.ForEach(clusters, cluster => cluster.Dispose());
+        }
+    }
+
+    // Installs the first cluster, and gives each other cluster a copy of its staging folder.
+    private static async Task InstallAsCopiesAsync(Bench bench, LabCluster[] clusters)
+    {
+        await NewCluster.BuildAsync(bench.Warm, clusters[0], NewCluster.Install);
+        foreach (LabCluster cluster in clusters[1..])
+        {
+            await cluster.DescribeAsync();
+            await Programs.RunAsync("cp", "", "-a", clusters[0].Staging, cluster.Staging);
+            await bench.Warm.RunAsync($"{cluster.Topology} | New-EtcdKubeadmConfig");
         }
     }
 }

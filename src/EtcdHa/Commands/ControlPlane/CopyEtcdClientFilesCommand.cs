@@ -90,6 +90,9 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
         ControlPlaneRules.RequireOneDirectory(topology, SshTarget ?? topology.ControlPlaneHosts(), DirectoryOf(topology));
     }
 
+    // Every cluster in the pipeline would use the hosts that the parameters specify.
+    private protected override bool IsSequential => SshTarget is not null;
+
     private protected override string Activity => "Copying client files";
 
     // Run the cmdlet once per cluster, not once per member. The control plane needs only one client certificate, so only the certificate of

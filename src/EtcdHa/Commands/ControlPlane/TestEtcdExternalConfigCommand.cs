@@ -5,7 +5,6 @@ using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -38,7 +37,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdExternalEndpoint), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class TestEtcdExternalConfigCommand : SshCommand
+public sealed class TestEtcdExternalConfigCommand : ClusterCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -67,71 +66,58 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>The maximum number of hosts to inspect in parallel.</summary>
-    [Parameter, ValidateRange(1, 1024)]
-    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+    private protected override string Activity => "Inspecting the control plane";
 
-    private protected override string? Effect => null;
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 
     private protected override void Begin()
         => this.Require(KubeadmConfigPath, () => _kubeadmConfig = FilePaths.NewOrNull(this, KubeadmConfigPath));
 
-    private protected override async Task ProcessAsync(
-        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ISshConnector connector = Connector(pipeline);
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyStore.LoadKubeadmConfig(_kubeadmConfig);
+        EtcdTopology topology = cluster.Topology;
         int validHosts = 0;
-        IGrouping<EtcdTopology, EtcdMember>[] clusters = [.. members.GroupBy(w => w.Topology, w => w.Member)];
-        foreach (IGrouping<EtcdTopology, EtcdMember> cluster in clusters)
-        {
-            int kubeadmInspected = 0;
-            await HostFanOut.RunAsync(
-                pipeline,
-                "Inspecting the control plane",
-                cluster.Key.ControlPlaneHosts(),
-                host => host.ToString(),
-                ThrottleLimit,
-                async (host, output, token) =>
-                {
-                    ResolvedSshTarget target = Targets.Resolve(host, cluster.Key);
-                    await using HostSession session = await HostSession.OpenAsync(connector, target, null, token, output.Log);
-                    (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.InspectApiServerAsync(
-                        session, cluster.Key, token);
-                    string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
-
-                    // All control plane hosts share one kubeadm configuration, so check and report its etcd endpoints for only one of the
-                    // hosts.
-                    if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
-                    {
-                        string source = file?.Source ?? KubeadmConfigMap.Name;
-                        rows =
-                        [
-                            .. rows,
-                            .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, cluster.Key, kubeadm, source, token),
-                        ];
-                    }
-
-                    rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Contains(r.EndpointMember))];
-                    Interlocked.Add(ref validHosts, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
-                    if (!Quiet)
-                    {
-                        output.WriteAll(rows);
-                    }
-                },
-                cancellationToken);
-            if (kubeadmInspected == 0)
+        int kubeadmInspected = 0;
+        await HostFanOut.RunAsync(
+            cluster.Pipeline,
+            Activity,
+            topology.ControlPlaneHosts(),
+            host => host.ToString(),
+            ThrottleLimit,
+            async (host, output, token) =>
             {
-                pipeline.WriteWarning(
-                    "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
-            }
+                ResolvedSshTarget target = Targets.Resolve(host, topology);
+                await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, null, token, output.Log);
+                (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.InspectApiServerAsync(session, topology, token);
+                string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
+
+                // All control plane hosts share one kubeadm configuration, so check and report its etcd endpoints for only one of the
+                // hosts.
+                if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
+                {
+                    string source = file?.Source ?? KubeadmConfigMap.Name;
+                    rows = [.. rows, .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, kubeadm, source, token)];
+                }
+
+                rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Members.Contains(r.EndpointMember))];
+                Interlocked.Add(ref validHosts, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
+                if (!Quiet)
+                {
+                    output.WriteAll(rows);
+                }
+            },
+            cancellationToken);
+        if (kubeadmInspected == 0)
+        {
+            cluster.Pipeline.WriteWarning(
+                "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
         }
 
-        if (Quiet)
-        {
-            pipeline.WriteObject(validHosts == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
-        }
+        cluster.HasPassed = validHosts == topology.ControlPlaneHosts().Count;
     }
+
+    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
 }

@@ -1,18 +1,34 @@
 using EtcdHa.Async;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Transport.Ssh.Connections;
-using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that work on whole clusters over SSH. Clusters are processed one at a time, and their hosts in parallel.
+/// The base class of cmdlets that work on whole clusters over SSH. Clusters and their hosts are processed in parallel, so
+/// <c>RunAsync</c> must not keep the state of a cluster in a field.
 /// </summary>
 public abstract class ClusterCommand : SshCommand
 {
-    /// <summary>The maximum number of hosts to process in parallel.</summary>
+    private FleetOptions? _options;
+    private int _notPassed;
+
+    /// <summary>The maximum number of hosts of each cluster to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    /// <summary>
+    /// The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See
+    /// about_EtcdHa_Operations.
+    /// </summary>
+    [Parameter, ValidateRange(1, 256)]
+    public virtual int ClusterThrottleLimit { get; set; } = FleetOptions.DefaultThrottleLimit;
+
+    /// <summary>
+    /// The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted.
+    /// The cmdlet writes a ClusterSkipped error for each skipped cluster.
+    /// </summary>
+    [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "1 if the cmdlet changes clusters; otherwise no limit")]
+    public virtual int? FailureLimit { get; set; }
 
     private protected abstract string Activity { get; }
 
@@ -22,40 +38,51 @@ public abstract class ClusterCommand : SshCommand
 
     private protected override StagingUse Staging => StagingUse.Needed;
 
+    /// <summary>Whether the cmdlet changes clusters. Such a cmdlet must call ShouldProcess before its first change.</summary>
+    private protected virtual bool ChangesClusters => false;
+
+    /// <summary>Whether clusters must be processed one at a time, because a parameter specifies one host or file for all of them.</summary>
+    private protected virtual bool IsSequential => false;
+
+    /// <inheritdoc/>
+    protected sealed override void EndProcessing()
+    {
+        _options = FleetOptions.Of(this, IsSequential ? 1 : ClusterThrottleLimit, FailureLimit, ChangesClusters && !IsDryRun);
+        base.EndProcessing();
+    }
+
     private protected sealed override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        ISshConnector connector = Connector(pipeline);
-        IGrouping<(EtcdTopology, string), MemberWork>[] clusters = [.. members.GroupBy(w => (w.Topology, w.StagingPath))];
-        int failed = 0;
-        foreach (IGrouping<(EtcdTopology, string), MemberWork> cluster in clusters)
-        {
-            (EtcdTopology topology, string staging) = cluster.Key;
-            EtcdMember[] chosen = [.. topology.Members.Where(m => cluster.Any(w => w.Member == m))];
-            try
-            {
-                await using var work = new ClusterWork(
-                    topology, chosen, staging, ThrottleLimit, Activity, pipeline, connector, Targets);
-                await GuardAsync(work, cancellationToken);
-                await work.FinishAsync(RunAsync(work, cancellationToken), cancellationToken);
-            }
-            catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && clusters.Length > 1)
-            {
-                // Report this cluster's failure as a non-terminating error, so that the remaining clusters are still processed.
-                failed++;
-                pipeline.WriteError(ErrorRecords.From(e, topology, topology.ToString()));
-            }
-        }
-
-        if (FinalResult(failed) is { } verdict)
+        FleetCluster[] clusters =
+        [
+            .. from work in members
+               group work.Member by (work.Topology, work.StagingPath) into chosen
+               let topology = chosen.Key.Topology
+               select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains)], chosen.Key.StagingPath),
+        ];
+        var fleet = new Fleet(pipeline, Activity, _options!, Connections, Targets);
+        int incomplete = await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken);
+        if (FinalResult(incomplete + _notPassed) is { } verdict)
         {
             pipeline.WriteObject(verdict);
         }
     }
 
-    /// <summary>Processes one cluster. Runs on the thread pool.</summary>
+    private async Task ProcessClusterAsync(
+        FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken)
+    {
+        await using var work = new ClusterWork(
+            cluster.Topology, cluster.Members, cluster.StagingPath, ThrottleLimit, Activity, pipeline, connector, Targets);
+        await GuardAsync(work, cancellationToken);
+        await work.FinishAsync(RunAsync(work, cancellationToken), cancellationToken);
+        Interlocked.Add(ref _notPassed, work.HasPassed ? 0 : 1);
+    }
+
+    /// <summary>Processes one cluster. Runs on the thread pool, for several clusters at the same time.</summary>
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
 
     /// <summary>Returns an object to write to the pipeline after all clusters have been processed; null to write nothing.</summary>
+    /// <param name="failedClusters">The number of clusters that were skipped, ended with an exception, or did not pass.</param>
     private protected virtual object? FinalResult(int failedClusters) => null;
 }

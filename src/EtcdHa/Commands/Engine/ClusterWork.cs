@@ -40,6 +40,10 @@ internal sealed class ClusterWork(
     public string StagingPath => stagingPath;
     public int ThrottleLimit => throttleLimit;
     public IPipeline Pipeline => pipeline;
+    public ISshConnector Connector => connector;
+
+    /// <summary>Whether the cluster passed the cmdlet's test. A cmdlet with -Quiet sets this property.</summary>
+    public bool HasPassed { get; set; } = true;
 
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
@@ -113,7 +117,7 @@ internal sealed class ClusterWork(
         {
             await work;
         }
-        catch (Exception e)
+        catch (Exception e) when (e is not ClusterSkippedException)
         {
             Hosts.Fail();
             await AdviseAsync(e, topology, cancellationToken);
@@ -171,6 +175,12 @@ internal sealed class ClusterWork(
     /// <summary>Asks the user to confirm a plan. With -WhatIf, only shows the plan.</summary>
     public Task<bool> ConfirmAsync(string plan) => pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", activity);
 
+    /// <summary>
+    /// Waits until this cluster may be changed, if the pipeline has several clusters. <see cref="ConfirmAsync"/> also waits, so only a
+    /// change that needs no confirmation must call this method.
+    /// </summary>
+    public Task BeginChangesAsync() => (pipeline as ClusterPipeline)?.BeginChangesAsync() ?? Task.CompletedTask;
+
     /// <summary>Returns the active alarms.</summary>
     public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
     {
@@ -219,6 +229,8 @@ internal sealed class ClusterWork(
     // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
     private async Task AdviseAsync(Exception error, EtcdTopology current, CancellationToken cancellationToken)
     {
+        // The diagnosis can take many seconds. Count the failure first, so that no further cluster is changed in the meantime.
+        (pipeline as ClusterPipeline)?.Fail();
         if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
             ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).ReadAsync(current, stagingPath, cancellationToken));

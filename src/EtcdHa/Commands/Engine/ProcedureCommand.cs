@@ -12,6 +12,8 @@ public abstract class ProcedureCommand : ClusterCommand
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
+    private protected sealed override bool ChangesClusters => true;
+
     /// <summary>Creates the <see cref="Procedure"/> object that does this cmdlet's work, based on the cmdlet's parameters.</summary>
     /// <param name="members">The members that the user selected with -Member, or all members if -Member was not specified.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);

@@ -15,6 +15,8 @@ public abstract class StepCommand : ClusterCommand
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
+    private protected sealed override bool ChangesClusters => true;
+
     /// <summary>Creates the <see cref="Procedure"/> object that performs this cmdlet's work, based on the cmdlet's parameters.</summary>
     /// <param name="members">The members that were selected with -Member or piped in from the previous cmdlet; all members by
     /// default.</param>
@@ -78,6 +80,7 @@ public abstract class StepCommand : ClusterCommand
 
         async Task<bool> ConfirmAsync(string plan)
         {
+            await (ConfirmsPlan ? Task.CompletedTask : cluster.BeginChangesAsync());
             bool isConfirmed = !ConfirmsPlan || await cluster.ConfirmAsync(plan);
             await (isConfirmed ? ConnectAsync(cluster, cancellationToken) : Task.CompletedTask);
             return isConfirmed;

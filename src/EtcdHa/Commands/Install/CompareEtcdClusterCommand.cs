@@ -45,8 +45,6 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    private bool _isSame = true;
-
     /// <summary>
     /// Makes the cmdlet return a single Boolean instead of a list of differences. The value is $true if every host was inspected and no
     /// difference from the topology was found.
@@ -83,9 +81,9 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
 
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };
         IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(Settings), cancellationToken);
-        _isSame &= differences.Count == 0 && !hasFailed;
+        cluster.HasPassed = differences.Count == 0 && !hasFailed;
         cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? _isSame && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
 }

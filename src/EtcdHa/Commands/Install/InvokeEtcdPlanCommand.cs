@@ -3,14 +3,12 @@ using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
-using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -42,9 +40,12 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
 {
+    private const string Activity = "Running the plan";
+
     private readonly List<EtcdPlan> _plans = [];
     private SshConnectionLease? _connections;
     private RunIdentity? _run;
+    private FleetOptions? _options;
     private bool _isWhatIf;
 
     /// <summary>The plan from Get-EtcdPlan or Import-EtcdPlan.</summary>
@@ -54,6 +55,20 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     /// <summary>The maximum number of hosts to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    /// <summary>
+    /// The maximum number of clusters to process in parallel if you pipe in several plans. Results keep the order of the pipeline. See
+    /// about_EtcdHa_Operations.
+    /// </summary>
+    [Parameter, ValidateRange(1, 256)]
+    public int ClusterThrottleLimit { get; set; } = FleetOptions.DefaultThrottleLimit;
+
+    /// <summary>
+    /// The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted.
+    /// The cmdlet writes a ClusterSkipped error for each skipped cluster.
+    /// </summary>
+    [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "1; no limit with -WhatIf")]
+    public int? FailureLimit { get; set; }
 
     /// <summary>
     /// How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
@@ -96,6 +111,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         _connections = RunspaceConnections.Take();
         _run = MyInvocation.ToRun();
         _isWhatIf = IsWhatIf;
+        _options = FleetOptions.Of(this, ClusterThrottleLimit, FailureLimit, changesClusters: !_isWhatIf);
     }
 
     /// <inheritdoc/>
@@ -111,22 +127,19 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
-        ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-        foreach (EtcdPlan plan in _plans)
+        FleetCluster[] clusters =
+        [
+            .. from plan in _plans
+               select new FleetCluster(plan.Topology, [.. plan.Hosts.Select(h => h.Member)], plan.StagingPath) { Plan = plan },
+        ];
+        await new Fleet(pipeline, Activity, _options!, _connections!, targets).RunAsync(clusters, RunPlanAsync, cancellationToken);
+
+        async Task RunPlanAsync(FleetCluster planned, IPipeline output, ISshConnector connector, CancellationToken token)
         {
-            EtcdMember[] members = [.. plan.Hosts.Select(h => h.Member)];
-            try
-            {
-                await using var cluster = new ClusterWork(
-                    StagedTopology.Resolve(plan.Topology, plan.StagingPath), members, plan.StagingPath, ThrottleLimit, "Running the plan",
-                    pipeline, connector, targets);
-                await cluster.FinishAsync(RunAsync(plan, cluster, cancellationToken), cancellationToken);
-            }
-            catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && _plans.Count > 1)
-            {
-                // Report this plan's failure as a non-terminating error, so that the plans for the remaining clusters still run.
-                pipeline.WriteError(ErrorRecords.From(e, plan, plan.Topology.ToString()));
-            }
+            await using var cluster = new ClusterWork(
+                StagedTopology.Resolve(planned.Topology, planned.StagingPath), planned.Members, planned.StagingPath, ThrottleLimit,
+                Activity, output, connector, targets);
+            await cluster.FinishAsync(RunAsync(planned.Plan!, cluster, token), token);
         }
     }
 

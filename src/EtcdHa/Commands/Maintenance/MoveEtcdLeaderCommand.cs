@@ -32,6 +32,8 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
     private protected override string Activity => "Transferring the leadership";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
+    private protected override bool ChangesClusters => true;
+
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

@@ -57,6 +57,9 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     /// <summary>Removes the inherited -Member parameter, because this cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    // Every cluster in the pipeline would use the host that the parameters specify.
+    private protected override bool IsSequential => true;
+
     private protected override string Activity => "Adding a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.AddMember, members);

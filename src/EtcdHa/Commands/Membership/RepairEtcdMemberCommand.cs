@@ -69,6 +69,9 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
 
+    // Every cluster in the pipeline would use the host that the parameters specify.
+    private protected override bool IsSequential => Address is not null || SshTarget is not null;
+
     private protected override string Activity => "Repairing a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)

@@ -44,6 +44,9 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
+    // Every cluster in the pipeline would use the host that the parameters specify.
+    private protected override bool IsSequential => Address is not null;
+
     private protected override string Activity => NewName is null ? "Moving a member" : "Renaming a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ChangeMember, members);

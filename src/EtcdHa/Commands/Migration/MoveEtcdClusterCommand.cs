@@ -75,6 +75,9 @@ public sealed class MoveEtcdClusterCommand : WholeClusterCommand
     [Parameter(ParameterSetName = Forward), Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
+    // Every cluster in the pipeline would use the hosts that the parameters specify.
+    private protected override bool IsSequential => true;
+
     private protected override string Activity => "Migrating the cluster";
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };

@@ -121,6 +121,12 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hides the inherited parameter, because a report covers one cluster.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
+
+    /// <summary>Hides the inherited parameter, because a report covers one cluster.</summary>
+    public override int? FailureLimit { get; set; }
+
     private protected override string Activity => "Inspecting hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 

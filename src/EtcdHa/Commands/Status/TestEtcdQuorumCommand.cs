@@ -30,8 +30,6 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    private bool _isAllowed = true;
-
     /// <summary>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</summary>
     [Parameter]
     public EtcdQuorumStep Step { get; set; }
@@ -52,9 +50,9 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
         disruptions = await Task.WhenAll(
             disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
-        _isAllowed &= decisions.All(d => d.IsAllowed);
+        cluster.HasPassed = decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? _isAllowed && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
 }

@@ -38,6 +38,9 @@ public abstract class SshCommand : MemberCommand
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
 
+    /// <summary>The SSH connections that the cmdlets of the pipeline share.</summary>
+    private protected SshConnectionLease Connections => _connections!;
+
     /// <inheritdoc/>
     protected sealed override void BeginProcessing()
     {

@@ -32,8 +32,6 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     private const string OfKubernetes = "KubernetesVersion";
     private const string OfEtcd = "EtcdVersion";
 
-    private bool _isOpen = true;
-
     /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(VersionPattern)]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
@@ -73,9 +71,9 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };
         IReadOnlyList<EtcdUpgradeCheck> checks = await update.CheckAsync(cluster.Hosts, cluster.Etcd, cancellationToken);
-        _isOpen &= checks.All(c => c.Severity != EtcdCheckSeverity.Error);
+        cluster.HasPassed = checks.All(c => c.Severity != EtcdCheckSeverity.Error);
         cluster.Pipeline.WriteObjects(Quiet ? [] : checks);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? _isOpen && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
 }

@@ -1,0 +1,21 @@
+namespace EtcdHa.Commands;
+
+/// <summary>How a cmdlet processes several clusters.</summary>
+/// <param name="ThrottleLimit">The maximum number of clusters in progress.</param>
+/// <param name="FailureLimit">The number of failed clusters after which the remaining clusters are skipped.</param>
+/// <param name="ChangesClusters">Whether the cmdlet changes clusters. False with -WhatIf.</param>
+/// <param name="StopsOnError">Whether PowerShell ends the cmdlet at its first error, as with -ErrorAction Stop.</param>
+internal sealed record FleetOptions(int ThrottleLimit, int FailureLimit, bool ChangesClusters, bool StopsOnError)
+{
+    /// <summary>The default value of -ClusterThrottleLimit.</summary>
+    public const int DefaultThrottleLimit = 10;
+
+    /// <summary>Combines a cmdlet's parameters with the session's preferences. Call this method on the pipeline thread.</summary>
+    public static FleetOptions Of(PSCmdlet cmdlet, int throttleLimit, int? failureLimit, bool changesClusters)
+    {
+        object? action = cmdlet.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction")
+            ?? cmdlet.GetVariableValue("ErrorActionPreference");
+        bool stops = LanguagePrimitives.TryConvertTo(action, out ActionPreference preference) && preference == ActionPreference.Stop;
+        return new(throttleLimit, stops ? 1 : failureLimit ?? (changesClusters ? 1 : int.MaxValue), changesClusters, stops);
+    }
+}
