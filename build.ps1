@@ -193,6 +193,7 @@ function Initialize-Test {
     # Tests are skipped only if there is no source of Kubernetes. Any other failure here ends the run.
     if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { Invoke-Quietly $lab fetch real }
     if (Test-Conda) { Invoke-Quietly $lab fetch 1.17.5 }
+    if (Test-Conda) { Invoke-Quietly $lab fetch s3 }
 }
 
 function Complete-Test {

@@ -1196,6 +1196,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -2966,6 +2970,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -6262,6 +6270,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -6286,6 +6298,7 @@
     </command:details>
     <maml:description>
       <maml:para>The State property of the output is Ok only if every host was inspected and has no problem. The state Stale means that the newest backup is more than two backup intervals old. The state Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists. The state Missing means that a host has no backup schedule. The state Unknown means that a host could not be inspected.</maml:para>
+      <maml:para>The state CopyFailing means that a host could not copy a backup to other storage. The backup stays on the host, and the next run retries the copy. The LastCopy property shows when a copy last succeeded.</maml:para>
       <maml:para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup there. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -6535,6 +6548,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -19223,6 +19240,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -19248,11 +19269,12 @@
     <maml:description>
       <maml:para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval, or if there is no leader.</maml:para>
       <maml:para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill the disk is skipped.</maml:para>
-      <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with Copy-EtcdBackup.</maml:para>
+      <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download the backups regularly with Copy-EtcdBackup.</maml:para>
+      <maml:para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
       <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.</maml:para>
       <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
-      <maml:para>See about_EtcdHa_Backup.</maml:para>
+      <maml:para>See about_EtcdHa_Backup and about_EtcdHa_OffsiteBackup.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -19272,7 +19294,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Interval</maml:name>
           <maml:description>
-            <maml:para>The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a random delay of up to one twelfth of the interval.</maml:para>
+            <maml:para>The time between backups, such as 1h or 6h. Without -TimeOfDay, the hosts' timers fire at different times within the interval, with a random delay of up to one twelfth of the interval.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -19292,6 +19314,90 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>from the topology, or 8</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeepDaily</maml:name>
+          <maml:description>
+            <maml:para>The number of days (UTC) for which each host also keeps its newest backup. Days without a backup are not counted.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeepWeekly</maml:name>
+          <maml:description>
+            <maml:para>The number of weeks for which each host also keeps its newest backup. Weeks without a backup are not counted.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>TimeOfDay</maml:name>
+          <maml:description>
+            <maml:para>The time of a backup in UTC, such as 02:30. The other backups of the day follow at the interval. To remove the setting, specify $null.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyCommand</maml:name>
+          <maml:description>
+            <maml:para>The shell command that copies one backup to other storage. The command runs as root on the host, and must not contain a secret. The variable BACKUP_DIR names a folder that contains only the files of the backup, and BACKUP_NAME is the name of the backup. Use single quotes, so that PowerShell does not expand these variables. To stop copying, specify an empty string.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyCredentialsFile</maml:name>
+          <maml:description>
+            <maml:para>The absolute path of a file on the hosts with NAME=value lines, which become environment variables of the copy command. Create this file on every host, with the owner root and the mode 0600. To remove the setting, specify an empty string.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long the copy command may run for one backup; at most 6h.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology, or 10m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>EncryptionCertificatePath</maml:name>
+          <maml:description>
+            <maml:para>The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -19429,7 +19535,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Interval</maml:name>
         <maml:description>
-          <maml:para>The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a random delay of up to one twelfth of the interval.</maml:para>
+          <maml:para>The time between backups, such as 1h or 6h. Without -TimeOfDay, the hosts' timers fire at different times within the interval, with a random delay of up to one twelfth of the interval.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -19449,6 +19555,90 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>from the topology, or 8</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeepDaily</maml:name>
+        <maml:description>
+          <maml:para>The number of days (UTC) for which each host also keeps its newest backup. Days without a backup are not counted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeepWeekly</maml:name>
+        <maml:description>
+          <maml:para>The number of weeks for which each host also keeps its newest backup. Weeks without a backup are not counted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology, or 0</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>TimeOfDay</maml:name>
+        <maml:description>
+          <maml:para>The time of a backup in UTC, such as 02:30. The other backups of the day follow at the interval. To remove the setting, specify $null.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CopyCommand</maml:name>
+        <maml:description>
+          <maml:para>The shell command that copies one backup to other storage. The command runs as root on the host, and must not contain a secret. The variable BACKUP_DIR names a folder that contains only the files of the backup, and BACKUP_NAME is the name of the backup. Use single quotes, so that PowerShell does not expand these variables. To stop copying, specify an empty string.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CopyCredentialsFile</maml:name>
+        <maml:description>
+          <maml:para>The absolute path of a file on the hosts with NAME=value lines, which become environment variables of the copy command. Create this file on every host, with the owner root and the mode 0600. To remove the setting, specify an empty string.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CopyTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long the copy command may run for one backup; at most 6h.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology, or 10m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>EncryptionCertificatePath</maml:name>
+        <maml:description>
+          <maml:para>The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -19610,6 +19800,14 @@
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Copy an encrypted backup to S3 every night ----------</maml:title>
+        <dev:code>$topology | Register-EtcdBackupSchedule -Interval 24h -TimeOfDay 02:30 -CopyCommand 'rclone copy "$BACKUP_DIR" offsite:etcd/prod' -CopyCredentialsFile /etc/etcdha/backup.env -EncryptionCertificatePath ./backup.crt</dev:code>
+        <dev:remarks>
+          <maml:para>The file /etc/etcdha/backup.env on each host defines the rclone remote named offsite.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
@@ -19618,6 +19816,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -19893,6 +20095,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -27123,6 +27329,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -28882,6 +29092,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -29193,6 +29407,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

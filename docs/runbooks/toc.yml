@@ -6,6 +6,7 @@
 - href: renew-certificates.md
 - href: rotate-ca.md
 - href: backup.md
+- href: offsite-backup.md
 - href: disaster-recovery.md
 - href: last-member.md
 - href: rebuild.md

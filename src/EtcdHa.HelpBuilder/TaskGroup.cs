@@ -73,7 +73,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             ["Update-EtcdCertificateAuthority", "Import-EtcdCertificateAuthority"]),
         new(
             "Back up",
-            ["docs/runbooks/backup.md"],
+            ["docs/runbooks/backup.md", "docs/runbooks/offsite-backup.md"],
             new("Backing up an etcd cluster", Operating + "#backing-up-an-etcd-cluster"),
             [
                 "Backup-EtcdCluster", "Get-EtcdBackup", "Remove-EtcdBackup", "Register-EtcdBackupSchedule", "Get-EtcdBackupSchedule",

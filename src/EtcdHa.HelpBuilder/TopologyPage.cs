@@ -49,6 +49,7 @@ internal static class TopologyPage
         Fields("Kubelet fields (cluster or member)", types.GetProperty("kubelet"));
         Fields("Patch fields (cluster or member)", types.GetProperty("patch"));
         Fields("Backup schedule fields", types.GetProperty("backupSchedule"));
+        Fields("Backup copy fields", types.GetProperty("backupCopy"));
         Fields("SSH fields (cluster or member)", types.GetProperty("ssh"));
         Fields("SSH fields (member only)", types.GetProperty("sshTarget"));
         return new DocPage("docs/topology.md", page.ToString());

@@ -45,6 +45,9 @@ public sealed record EtcdBackupSchedule : ICompactJson
     /// <summary>When the newest backup on any host was taken, in UTC; null if no backup was found.</summary>
     public DateTimeOffset? LastBackup => Hosts.Max(h => h.LastBackup);
 
+    /// <summary>When any host last copied a backup to other storage, in UTC; null if no backup was copied.</summary>
+    public DateTimeOffset? LastCopy => Hosts.Max(h => h.LastCopy);
+
     /// <summary>The next time that any host runs its backup timer, in UTC; null if unknown.</summary>
     public DateTimeOffset? NextRun => Hosts.Min(h => h.NextRun);
 

@@ -17,6 +17,15 @@ public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupSchedul
     /// <summary>When the newest backup on this host was taken, in UTC; null if the host has no backup.</summary>
     public DateTimeOffset? LastBackup { get; init; }
 
+    /// <summary>When the copy command last succeeded on this host, in UTC; null if the host has copied no backup.</summary>
+    public DateTimeOffset? LastCopy { get; init; }
+
+    /// <summary>The number of backups that this host has not copied to other storage yet.</summary>
+    public int PendingCopies { get; init; }
+
+    /// <summary>Why the host cannot copy its backups to other storage; null if copying works or is not configured.</summary>
+    public string? CopyError { get; init; }
+
     /// <summary>When the timer runs next, in UTC; null if unknown.</summary>
     public DateTimeOffset? NextRun { get; init; }
 

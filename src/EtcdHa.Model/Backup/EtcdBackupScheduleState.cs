@@ -9,6 +9,9 @@ public enum EtcdBackupScheduleState
     /// <summary>The state of the scheduled backups is unknown, because a host could not be inspected.</summary>
     Unknown,
 
+    /// <summary>A host could not copy a backup to other storage, or lacks something that it needs for the next copy.</summary>
+    CopyFailing,
+
     /// <summary>The last backup attempt on a host failed.</summary>
     Failing,
 

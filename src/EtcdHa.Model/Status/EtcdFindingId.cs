@@ -99,6 +99,9 @@ public enum EtcdFindingId
     /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>
     BackupMissing,
 
+    /// <summary>A host cannot copy its scheduled backups to other storage.</summary>
+    BackupNotCopied,
+
     /// <summary>etcd authentication is enabled, and EtcdHa's client certificate has no user with the root role.</summary>
     PermissionDenied,
 

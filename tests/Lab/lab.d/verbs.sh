@@ -98,6 +98,7 @@ make_credentials() {
 
 verb_fetch() {
     [ "${1:-}" != wine ] || { fetch_wine; return; }
+    [ "${1:-}" != s3 ] || { fetch_s3; return; }
     need_kubelet_setting "${1:-real}"
     take_lock
     ensure_kubernetes_programs "${1:-real}" # first, so that a missing source fails before the slow build of the root file system

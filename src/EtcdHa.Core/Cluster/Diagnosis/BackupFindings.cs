@@ -26,7 +26,9 @@ internal static class BackupFindings
         StatusFacts facts = advice.Facts;
         if (facts.Schedule is { } schedule)
         {
-            return schedule.State == EtcdBackupScheduleState.Ok ? [] : [OfSchedule(advice, schedule)];
+            IEnumerable<EtcdFinding> copies = schedule.Hosts.Where(h => h.CopyError is not null).Select(h => OfCopy(advice, h));
+            return schedule.State is EtcdBackupScheduleState.Ok or EtcdBackupScheduleState.CopyFailing
+                ? copies : copies.Prepend(OfSchedule(advice, schedule));
         }
 
         EtcdBackup? newest = Newest(facts);
@@ -45,6 +47,12 @@ internal static class BackupFindings
                     .With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder"))),
         ];
     }
+
+    private static EtcdFinding OfCopy(Advice advice, EtcdBackupScheduleHost host) => advice.Finding(
+        BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
+        advice.Commands.OnHealthyCluster(
+            "Fix the cause, and then retry the copy.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups),
+        Proposals.Manual("Or fix the cause, and wait. The backup timer retries the copy at its next run."));
 
     private static EtcdFinding OfSchedule(Advice advice, EtcdBackupSchedule schedule)
     {

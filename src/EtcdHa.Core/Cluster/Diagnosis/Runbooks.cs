@@ -19,6 +19,7 @@ internal static class Runbooks
         AlarmActive or DatabaseNearQuota or DiskSpaceLow => "DatabaseFullDefrag",
         CertificateExpiring or CertificateExpired or CertificateInvalid => "RenewExpiredCertificates",
         BackupMissing => "Backup",
+        BackupNotCopied => "OffsiteBackup",
         _ => "CheckHealth",
     };
 }

@@ -14,9 +14,6 @@ internal sealed class BackupSchedule(ClusterContext context)
     // How long to wait for a host's backup status. It is short, so that a host that is down does not hold up the command.
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
-    // How long to wait for a host to take a backup. It exceeds the backup service's own systemd timeout.
-    private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
-
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
     /// <param name="queryLimit">A token that stops waiting for the hosts. A host that has not answered when this token is canceled gets the
     /// status Unknown.</param>
@@ -47,16 +44,31 @@ internal sealed class BackupSchedule(ClusterContext context)
 
     /// <summary>
     /// Saves the backup schedule in the topology, and installs the backup timer on the hosts. Then starts the backup service once on each
-    /// host where something changed, so that the user sees any backup failure immediately.
+    /// host where something changed or a copy has failed, so that the user sees any failure immediately.
     /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
     {
         EtcdTopology recorded = Record(context.Topology, schedule);
-        await RunNowAsync(await InstallAsync(recorded, members, context.Events, cancellationToken), context.Events, cancellationToken);
+        IReadOnlyList<EtcdMember> changed = await InstallAsync(recorded, members, context.Events, cancellationToken);
+        IEnumerable<EtcdMember> failed = schedule.Copy is null ? []
+            : (await ObserveAsync(recorded, context.Hosts, context.Clock, cancellationToken)).Hosts
+                .Where(h => h.CopyError is not null && members.Any(m => m.Name == h.Member.Name)).Select(h => h.Member);
+        await RunNowAsync([.. changed.UnionBy(failed, m => m.Name)], schedule, context.Events, cancellationToken);
         return recorded;
     }
+
+    /// <summary>Reports each host that lacks a program or the credentials for the copy command. Changes nothing.</summary>
+    public Task CheckCopyAsync(IEnumerable<EtcdMember> members, EtcdBackupCopySettings? copy, CancellationToken cancellationToken)
+        => copy is null ? Task.CompletedTask : context.ForEachHostAsync(members, async (member, token) =>
+        {
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            if (await session.QueryAsync(BackupCopy.Problem(copy), token) is { } problem)
+            {
+                throw new EtcdHostException(problem.Id, session.HostName, problem.Reason) { Subject = member };
+            }
+        }, cancellationToken);
 
     /// <summary>
     /// Removes the backup timer and the backup script from the members' hosts. Existing backups are kept. The backup schedule is removed
@@ -138,7 +150,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
-            await RunNowAsync(reachable, FailuresAsWarnings, cancellationToken);
+            await RunNowAsync(reachable, schedule, FailuresAsWarnings, cancellationToken);
         }
 
         return current;
@@ -149,7 +161,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     /// not prevent this backup.
     /// </summary>
     public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-        => RunNowAsync(members, FailuresAsWarnings, cancellationToken);
+        => RunNowAsync(members, context.Topology.BackupSchedule ?? new(), FailuresAsWarnings, cancellationToken);
 
     private RunEvents FailuresAsWarnings => context.Events with
     {
@@ -180,8 +192,11 @@ internal sealed class BackupSchedule(ClusterContext context)
 
     // Starts the systemd backup service now on the given members' hosts. The service runs first on the etcd leader's host, where it takes a
     // backup. On the other hosts, the service then detects that a recent backup exists, and takes no further backup.
-    private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
+    private async Task RunNowAsync(
+        IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, RunEvents reported, CancellationToken cancellationToken)
     {
+        // Wait longer than the backup service's own systemd timeout.
+        TimeSpan timeout = BackupUnits.RunTime(schedule) + (2 * ShortTime);
         ConcurrentBag<EtcdMember> followers = [];
         await context.With(reported).ForEachHostAsync(members, async (member, token) =>
         {
@@ -197,7 +212,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         {
             context.Events.Progress(member, "Taking the first backup");
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            return (await session.RunAsync("take the first backup", script, BackupTime, token)).ThrowIfFailed();
+            return (await session.RunAsync("take the first backup", script, timeout, token)).ThrowIfFailed();
         }
     }
 
@@ -207,8 +222,11 @@ internal sealed class BackupSchedule(ClusterContext context)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing
             : found.HasFailed ? EtcdBackupScheduleState.Failing
+            : found.CopyError is not null ? EtcdBackupScheduleState.CopyFailing
             : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsEnabled ? "the backup timer is not running" : found.StatusMessage ?? "the backup has not run yet";
+        string reason = !found.IsEnabled ? "the backup timer is not running"
+            : state == EtcdBackupScheduleState.CopyFailing ? found.CopyError!
+            : found.StatusMessage ?? "the backup has not run yet";
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {
@@ -216,6 +234,9 @@ internal sealed class BackupSchedule(ClusterContext context)
             LastRun = found.LastRun,
             LastBackup = own.OrderBy(b => b.Time > now.AddHours(1)).ThenByDescending(b => b.Time).FirstOrDefault()?.Time,
             NextRun = found.NextRun,
+            LastCopy = found.LastCopy,
+            PendingCopies = found.PendingCopies,
+            CopyError = found.CopyError,
         };
     }
 }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -24,22 +25,35 @@ internal sealed class BackupScheduleProcedure(
             }
             : new("install-timers", "Install the backup timers, and take a backup on each host whose timer is new or changed")
             {
+                Preconditions = [token => backups.CheckCopyAsync(members, schedule.Copy, token)],
                 Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(members, $"create or update {files}")],
                 Apply = token => ReportAsync(backups.RegisterAsync(members, schedule, token), token),
             };
-        string summary = schedule is null ? $"Stop the scheduled backups of {Topology}"
-            : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
-                + $"{schedule.KeepLast} backups";
+        string summary = schedule is null ? $"Stop the scheduled backups of {Topology}" : Describe(schedule);
 
         // Lock the reachable hosts, and continue even if they are a minority of the cluster. This is safe because changing the backup
         // timers does not stop any etcd member.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 
+    private string Describe(EtcdBackupScheduleSettings settings)
+        => $"Back up {Topology} every {GoDuration.Format(settings.Interval)}"
+            + (settings.TimeOfDay is { } time ? $" from {BackupScheduleFields.Format(time)} UTC" : "")
+            + $" with a systemd timer, and keep the last {settings.KeepLast} backups"
+            + (settings.KeepDaily + settings.KeepWeekly > 0 ? $", {settings.KeepDaily} daily and {settings.KeepWeekly} weekly backups" : "")
+            + (settings.Copy is not { } copy ? ""
+                : $". Copy each backup {(copy.EncryptionCertificate is null ? "without" : "with")} encryption by running: {copy.Command}");
+
     private async Task ReportAsync(Task<EtcdTopology> change, CancellationToken cancellationToken)
     {
         Topology = await change;
         EtcdBackupSchedule status = await BackupSchedule.ObserveAsync(Topology, Context.Hosts, Context.Clock, cancellationToken);
+        foreach (EtcdBackupScheduleHost host in status.Hosts.Where(h => h.CopyError is not null))
+        {
+            Context.Events.Warning($"The host of {host.Member} cannot copy its backups to other storage: {host.CopyError}. "
+                + "Fix the cause, and run Register-EtcdBackupSchedule again.");
+        }
+
         Context.Events.Detail(status with { StagingPath = Context.StagingPath });
     }
 }

@@ -93,7 +93,14 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 
         // The cmdlet returns one result for each control plane host. Give all results the same topology, so that the next cmdlet in the
         // pipeline treats them as one cluster.
+        EtcdTopology before = Topology;
         Topology = With(Topology, Hosts);
+        if (Topology.BackupSchedule?.Copy is not null && Topology != before)
+        {
+            Context.Events.Warning("The etcd hosts save the topology with each backup that they copy, and their topology lacks this change "
+                + "to the control plane. Run Register-EtcdBackupSchedule to update the etcd hosts.");
+        }
+
         results.OfType<EtcdClientFiles>().ToList().ForEach(files => Context.Events.Detail(files with { Topology = Topology }));
     }
 

@@ -10,6 +10,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
@@ -94,6 +95,7 @@ internal sealed partial class ClusterImporter(
             ThroughSsh = known.ThroughSsh,
             CisHardening = known.CisHardening,
             CaKeyHost = await FindCaKeyHostAsync(hosts, caKeys, cancellationToken),
+            BackupSchedule = await FindScheduleAsync(hosts, found, cancellationToken),
             ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, config),
             Members =
             [
@@ -153,6 +155,16 @@ internal sealed partial class ClusterImporter(
 
         // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
+    }
+
+    // Reads the backup schedule from the hosts. If the hosts have different schedules, the schedule that keeps the most backups is used.
+    private static async Task<EtcdBackupScheduleSettings?> FindScheduleAsync(
+        ClusterHosts hosts, FoundHost[] found, CancellationToken cancellationToken)
+    {
+        var query = new HostQuery<EtcdBackupScheduleSettings?>(ScheduledBackups.SettingsScript, ScheduledBackups.ReadSettings);
+        EtcdBackupScheduleSettings?[] schedules = await Task.WhenAll(
+            found.Select(async host => await (await hosts.OpenAsync(host.Via, cancellationToken)).QueryAsync(query, cancellationToken)));
+        return schedules.MaxBy(schedule => schedule?.KeepLast);
     }
 
     // Finds the member whose host has the CA's private key, while a running cluster is being imported. If the user supplied a topology with

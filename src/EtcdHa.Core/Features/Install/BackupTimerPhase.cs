@@ -1,6 +1,7 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -10,9 +11,21 @@ internal sealed class BackupTimerPhase : HostPhase
     public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.BackupTimer;
     public override string ProgressText => "Installing the backup timer";
 
-    public override IEnumerable<HostQuery> Queries(MemberTarget target) => QueryOf(target) is { } query ? [query] : [];
+    public override IEnumerable<HostQuery> Queries(MemberTarget target)
+        => new HostQuery?[] { QueryOf(target), CopyProblemOf(target) }.OfType<HostQuery>();
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings) => Changes(facts);
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
+    {
+        // This is only a warning, because a restore or a repair must not fail for a missing copy program or missing credentials.
+        if (CopyProblemOf(facts.Target) is { } query && facts.Answer.Of(query) is { } problem)
+        {
+            findings.Warnings.Add($"{facts.Target.HostName} cannot copy scheduled backups to other storage: {problem.Reason}.");
+        }
+
+        // The backup script contains the topology, so the plan must use the CA key host that was chosen for a new cluster.
+        MemberTarget target = facts.Target with { Topology = facts.Target.Topology with { CaKeyHost = staged.CaKeyHost } };
+        return QueryOf(target) is { } changes ? facts.Answer.Of(changes) : [];
+    }
 
     public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
         => BackupTimerInstaller.InstallAsync(
@@ -27,6 +40,9 @@ internal sealed class BackupTimerPhase : HostPhase
             c.Reason));
 
     private static IReadOnlyList<StepChange> Changes(MemberFacts facts) => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
+
+    private static HostQuery<BackupCopyProblem?>? CopyProblemOf(MemberTarget target)
+        => target.Topology.BackupSchedule?.Copy is { } copy ? BackupCopy.Problem(copy) : null;
 
     private static HostQuery<IReadOnlyList<StepChange>>? QueryOf(MemberTarget target)
         => target.Topology.BackupSchedule is { } schedule ? BackupTimerInstaller.Query(target.Topology, target.Member, schedule) : null;

@@ -2,6 +2,7 @@ using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
@@ -162,6 +163,12 @@ internal static class InstallPhase
             EtcdMember member = host.First().Member;
             string why = string.Join("; ", host.Select(Text));
             context.Events.HostFailed(member, new EtcdHostException(EtcdError.PreflightFailed, host.Key, why) { Subject = member });
+        }
+
+        // An operation that replaces data is a recovery. A recovery continues with a warning if the hosts cannot copy backups.
+        if (!anyData)
+        {
+            await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
         }
     }
 

@@ -40,7 +40,8 @@ internal sealed record StagedPlan(
         ];
         return new StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
-            members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i]))).ToDictionary(m => m.Member.Name),
+            members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i])) { CaKeyHost = topology.CaKeyHost })
+                .ToDictionary(m => m.Member.Name),
             ca is null ? []
                 : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now)]);
 
@@ -147,4 +148,8 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
 }
 
 /// <summary>The files that the plan copies from the staging folder to one member's host.</summary>
-internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);
+internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki)
+{
+    /// <summary>The host that stores the CA key. For a new cluster, this host is chosen only after the hosts have been inspected.</summary>
+    public string? CaKeyHost { get; init; }
+}

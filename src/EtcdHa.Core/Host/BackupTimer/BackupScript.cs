@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
@@ -9,7 +10,7 @@ namespace EtcdHa.Core.Host.BackupTimer;
 /// The shell script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup, and then writes the time of
 /// the backup to an etcd key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script uses
 /// etcdctl from the running etcd container, and etcd's own client certificate. The script never leaves a partial backup file, and always
-/// writes its result to a status file.
+/// writes its result to a status file. <see cref="BackupCopy"/> then copies the backup to other storage.
 /// </summary>
 internal static class BackupScript
 {
@@ -25,6 +26,9 @@ internal static class BackupScript
     /// </summary>
     public const string LeaderTest = "--is-leader";
 
+    /// <summary>The start of the comment in the script that holds the schedule as JSON, so that the schedule can be read back.</summary>
+    public const string SettingsPrefix = "# Settings: ";
+
     // The etcd key in which the backup script records the last backup taken on the etcd leader's host. The value has the format "MEMBER-ID
     // UNIX-TIME". The etcd key is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
@@ -37,15 +41,26 @@ internal static class BackupScript
     // The disk space, in bytes, that must remain free after a backup is written. This reserve leaves room for the etcd database to grow.
     private const long Reserve = 256L << 20;
 
+    /// <summary>
+    /// Returns how long the followers' hosts wait for the backup of the leader's host, if the schedule has a time of day. The wait ends
+    /// well before the next backup.
+    /// </summary>
+    public static TimeSpan LeaderTime(EtcdBackupScheduleSettings schedule)
+        => new[] { TimeSpan.FromMinutes(5) + (schedule.Copy?.Timeout ?? TimeSpan.Zero), schedule.Interval / 2 }.Min();
+
     public static string For(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule) => string.Create(
         CultureInfo.InvariantCulture, $$"""
         #!/bin/sh
         # Takes a backup of etcd. EtcdHa generates this file from backupSchedule in the topology and overwrites changes.
+        {{SettingsPrefix}}{{JsonSerializer.Serialize(schedule)}}
         set -eu
         umask 077
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
         data={{PosixShell.Quote(topology.DataDirectory)}}
         keep={{schedule.KeepLast}}
+        keep_daily={{schedule.KeepDaily}} keep_weekly={{schedule.KeepWeekly}}
+        interval={{(int)schedule.Interval.TotalSeconds}} leader_time={{(int)LeaderTime(schedule).TotalSeconds}}
+        time_of_day={{(int?)schedule.TimeOfDay?.TotalSeconds}}
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
         record_key={{RecordKey}} leader_test={{LeaderTest}}
@@ -54,6 +69,7 @@ internal static class BackupScript
         prefer() { [ -n "$client" ] || [ ! -r "$2" ] || client=$1 client_key=$2; }
         {{string.Join('\n', KubeadmCertificates.ClientNames.Select(
             name => $"prefer {PosixShell.Join(member.PathOf(topology, name + ".crt"), member.PathOf(topology, name + ".key"))}"))}}
+        {{BackupCopy.Functions(topology, member, schedule)}}
         {{HostProcesses.UidFunction}}{{ShellScript.Load("backup.sh")}}
         """).ReplaceLineEndings("\n");
 }

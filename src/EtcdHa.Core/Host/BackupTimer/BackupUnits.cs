@@ -63,23 +63,37 @@ internal static class BackupUnits
             if [ -e "$file" ]; then rm -f -- "$file"; printf 'removed|%s\n' "$file"; fi
         done
         rm -f -- /var/lib/systemd/timers/stamp-{{Timer}} {{BackupScript.StatusPath}}
+        {{BackupCopy.Clear}}
         systemctl daemon-reload
         systemctl reset-failed -- {{Service}} 2>/dev/null || :
 
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// Returns the steps that install the backup script and its systemd units on a member's host. The backup times of the members are
-    /// spread evenly over the backup interval.
+    /// Returns how long the backup service may run. A host starts copying queued backups until one copy timeout has passed, so the copies
+    /// take at most two timeouts.
+    /// </summary>
+    public static TimeSpan RunTime(EtcdBackupScheduleSettings schedule) => TimeSpan.FromMinutes(30)
+        + (schedule.TimeOfDay is null ? TimeSpan.Zero : BackupScript.LeaderTime(schedule))
+        + (2 * (schedule.Copy?.Timeout ?? TimeSpan.Zero));
+
+    /// <summary>
+    /// Returns the steps that install the backup script and its systemd units on a member's host. Without a time of day, the backup times
+    /// of the members are spread evenly over the backup interval.
     /// </summary>
     public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         TimeSpan interval = schedule.Interval;
-        TimeSpan turn = interval * topology.Members.ToList().FindIndex(m => m.Name == member.Name) / topology.Members.Count;
+        TimeSpan turn = schedule.TimeOfDay is { } time ? TimeSpan.FromTicks(time.Ticks % interval.Ticks)
+            : interval * topology.Members.ToList().FindIndex(m => m.Name == member.Name) / topology.Members.Count;
+        string delay = schedule.TimeOfDay is not null ? "AccuracySec=1"
+            : string.Create(CultureInfo.InvariantCulture, $"RandomizedDelaySec={(int)interval.TotalSeconds / 12}");
         return
         [
             new DirectoryStep(ScriptDirectory, MemberSteps.PrivateDirectoryMode, Enforce: false),
-            File(ScriptPath, BackupScript.For(topology, member, schedule)),
+
+            // The script may contain the topology, whose environment variables for etcd can hold secrets.
+            File(ScriptPath, BackupScript.For(topology, member, schedule)) with { Mode = MemberSteps.PrivateFileMode },
             File($"{UnitDirectory}/{Service}", $"""
                 [Unit]
                 Description=Backup of etcd
@@ -88,7 +102,7 @@ internal static class BackupUnits
                 [Service]
                 Type=oneshot
                 ExecStart=/bin/sh {ScriptPath}
-                TimeoutStartSec=30min
+                TimeoutStartSec={Math.Ceiling(RunTime(schedule).TotalMinutes).ToString(CultureInfo.InvariantCulture)}min
                 Nice=10
                 IOSchedulingClass=idle
 
@@ -99,7 +113,7 @@ internal static class BackupUnits
 
                 [Timer]
                 OnCalendar={Calendar(interval, turn)}
-                RandomizedDelaySec={(int)interval.TotalSeconds / 12}
+                {delay}
                 Persistent=true
 
                 [Install]

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
@@ -22,14 +23,14 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
 
     /// <summary>
-    /// A script that prints the backup interval and the number of backups to keep, as installed on a host. <see cref="ReadSettings"/>
-    /// parses the output.
+    /// A script that prints the backup schedule that is installed on a host. <see cref="ReadSettings"/> parses the output.
     /// </summary>
     public static readonly string SettingsScript = $$"""
         print_value() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
             print_value interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}})"
             print_value keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
+            print_value settings "$(sed -n '/^{{BackupScript.SettingsPrefix}}/{s///p;q;}' {{BackupUnits.ScriptPath}} 2>/dev/null)"
         fi
 
         """.ReplaceLineEndings("\n");
@@ -40,6 +41,8 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         [ -z "$next" ] || print_value next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
         print_value stale-units "$(systemctl show -p NeedDaemonReload -- {{BackupUnits.Timer}} {{BackupUnits.Service}} | grep -c =yes)"
         ! [ -f {{BackupScript.StatusPath}} ] || sed 's/^/backup-/' {{BackupScript.StatusPath}}
+        ! [ -f {{BackupCopy.StatusPath}} ] || sed 's/^/backup-/' {{BackupCopy.StatusPath}}
+        for file in {{BackupCopy.QueuePath}}/*; do [ ! -d "$file" ] || print_value queued "$file"; done
         for file in {{BackupScript.Folder}}/*.db; do [ ! -f "$file" ] || print_value file "$file"; done
         """.ReplaceLineEndings("\n");
 
@@ -53,6 +56,11 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     public EtcdBackupScheduleSettings? Settings { get; init; }
     public DateTimeOffset? LastRun { get; init; }
     public DateTimeOffset? NextRun { get; init; }
+    public DateTimeOffset? LastCopy { get; init; }
+    public int PendingCopies { get; init; }
+
+    /// <summary>Why the host cannot copy its backups to other storage; null if copying works or is not configured.</summary>
+    public string? CopyError { get; init; }
 
     public static HostQuery<ScheduledBackups> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -73,8 +81,22 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// </summary>
     public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
         => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
-            && new EtcdBackupScheduleSettings { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule
+            && Parse(answer.Value("backup-settings")) is { } others
+            && others with { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule
             && BackupScheduleRules.IsValid(schedule) ? schedule : null;
+
+    // The script of an older module version has no line with settings. Such a script uses the defaults.
+    private static EtcdBackupScheduleSettings? Parse(string? json)
+    {
+        try
+        {
+            return string.IsNullOrEmpty(json) ? new() : JsonSerializer.Deserialize<EtcdBackupScheduleSettings>(json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     private static int? Number(HostAnswer answer, string name)
         => int.TryParse(answer.Value(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
@@ -84,7 +106,15 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         UnitState timer = answer.State.Units[BackupUnits.Timer];
         UnitState service = answer.State.Units[BackupUnits.Service];
         bool hasFailureCode = answer.Value("backup-code") is not (null or "0");
-        bool hasFailed = hasFailureCode || service.ActiveState == "failed";
+        EtcdBackupScheduleSettings? settings = ReadSettings(answer);
+        int pending = settings?.Copy is null ? 0 : answer.Values("backup-queued").Length;
+
+        // A backup can stay in the queue without a recorded error, for example after a power failure during the copy.
+        string? copyError = settings?.Copy is null ? null
+            : answer.Value("backup-copy-error") is { Length: > 0 } error ? error
+            : pending > 0 && service.ActiveState != "activating" ? "the backup service stopped before it had copied all backups"
+            : null;
+        bool hasFailed = hasFailureCode || (service.ActiveState == "failed" && copyError is null);
         return new(
             timer is { ActiveState: "active", UnitFileState: "enabled" },
             hasFailed,
@@ -93,7 +123,10 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         {
             IsLoaded = answer.Value("backup-stale-units") == "0",
             Interval = Number(answer, "backup-interval") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
-            Settings = ReadSettings(answer),
+            Settings = settings,
+            LastCopy = Time(answer.Value("backup-copy-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
+            PendingCopies = pending,
+            CopyError = copyError,
             LastRun = Time(answer.Value("backup-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
             NextRun = Time(answer.Value("backup-next"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         };

@@ -1,30 +1,39 @@
 # shellcheck shell=sh disable=SC2154,SC2164
-# The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the function uid, and these variables:
-# $endpoint, $data, $ca_file, $client, $client_key, $keep, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
+# The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, and
+# these variables: $endpoint, $data, $ca_file, $client, $client_key, $keep, $keep_daily, $keep_weekly, $interval, $time_of_day,
+# $leader_time, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
-revision= size= sha256= is_leader=
+revision= size= sha256= is_leader= is_stopped=
 end() {
     trap - EXIT HUP INT TERM
     [ "$mode" != "$leader_test" ] || exit 1
     printf '%s\n' "$2"
-    # After a failure on the leader, delete the record so that the other hosts take a backup.
-    [ "$1" = 0 ] || [ -z "$is_leader" ] || "$tool" del "$record_key" > /dev/null || :
-    rm -f -- "$part"*
+    [ "$1" = 0 ] || record_failure
+    rm -rf -- "$part"*
     {
         printf 'time|%s\ncode|%s\nreason|%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$1" "$2"
         printf 'revision|%s\nsize|%s\nsha256|%s\n' "$revision" "$size" "$sha256"
     } > "$status.part"
     sync -- "$status.part"
     mv -f -- "$status.part" "$status"
+    [ -z "$is_stopped" ] || exit 1
+
+    # Earlier backups are copied even if this run took no backup, for example because etcd is down.
+    trap 'rm -rf -- "$part"*; exit 1' HUP INT TERM
+    copy_queued || { [ "$1" != 0 ] || record_failure; exit 1; }
+    # If the record cannot be written, the other hosts take a backup too.
+    [ "$1" != 0 ] || [ -z "$is_leader" ] || "$tool" put "$record_key" "$leader $started" > /dev/null || :
     exit "$1"
 }
+# After a failure on the leader, delete the record so that the other hosts take a backup.
+record_failure() { [ -z "$is_leader" ] || "$tool" del "$record_key" > /dev/null || :; }
 last() { printf '%s\n' "$output" | grep . | tail -n 1; }
 field() { printf '%s\n' "$output" | sed -n "s/^\"$1\" : //p" | head -n 1; }
 
 trap 'end 1 "the backup exited early; see journalctl -u etcdha-backup"' EXIT
-trap 'end 1 "the backup was stopped before it finished"' HUP INT TERM
+trap 'is_stopped=yes; end 1 "the backup was stopped before it finished"' HUP INT TERM
 mkdir -p -- "$folder"
 cd -- "$folder"
 
@@ -52,13 +61,21 @@ leader=$(field Leader)
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
 if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
-    # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
-    record=$("$tool" get "$record_key" --print-value-only) || leader=0
-    taken=${record#"$leader "}
-    case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
-    age=$((started - taken))
-    # A record from the future comes from a wrong clock, and does not count.
-    [ "$age" -lt -300 ] || [ "$age" -gt "$max_age" ] || end 0 'the leader is on another host, which has taken a recent backup'
+    # With a time of day, all timers fire together. Only a backup since that time counts, with a margin for clock differences.
+    due=$((started - (started - ${time_of_day:-0}) % interval))
+    [ -z "$time_of_day" ] || max_age=$((started - due + 300))
+    while :; do
+        # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
+        record=$("$tool" get "$record_key" --print-value-only) || leader=0
+        taken=${record#"$leader "}
+        case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
+        age=$((started - taken))
+        # A record from the future comes from a wrong clock, and does not count.
+        [ "$age" -lt -300 ] || [ "$age" -gt "$max_age" ] || end 0 'the leader is on another host, which has taken a recent backup'
+        # Wait for the leader's host, unless it has no record because its last backup failed.
+        [ -n "$time_of_day" ] && [ "$taken" != 0 ] && [ "$(date +%s)" -lt $((due + leader_time)) ] || break
+        sleep 5
+    done
     output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 fi
 cluster=$(printf %x "$(field ClusterID)")
@@ -69,7 +86,8 @@ size=$(field DBSize)
 free=$(($(stat -f -c '%a * %S' .)))
 [ "$free" -gt $((2 * size + reserve)) ] || end 1 "only $free bytes are free in $folder, for a database of $size bytes"
 
-name=$cluster-$(date -u +%Y-%m-%dT%H%M%SZ)-r$revision.db
+time=$(date -u +%Y-%m-%dT%H:%M:%SZ)
+name=$cluster-$(echo "$time" | tr -d :)-r$revision.db
 output=$("$tool" snapshot save "$part" 2>&1) || end 1 "$(last)"
 size=$(stat -c %s "$part")
 [ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
@@ -83,12 +101,26 @@ sync -- .
 # A revision above the current one predates a restore, so it sorts last. Without a leader the new backup may hold stale data, so
 # one more backup is kept.
 [ "$leader" != 0 ] || keep=$((keep + 1))
-printf '%s\n' "$cluster"-*.db | grep -vxF -- "$name" | while IFS= read -r old; do
-    r=${old##*-r}
-    r=${r%.db}
-    [ "$leader" = 0 ] || [ "$r" -le "$revision" ] || r=0
-    printf '%s %s\n' "$r" "$old"
-done | sort -rn | tail -n "+$keep" | while read -r r old; do rm -f -- "$old"; done
-# If the record cannot be written, the other hosts take a backup too.
-[ -z "$is_leader" ] || "$tool" put "$record_key" "$leader $started" > /dev/null || :
+{
+    echo "$revision $name"
+    printf '%s\n' "$cluster"-*.db | grep -vxF -- "$name" | while IFS= read -r old; do
+        r=${old##*-r}
+        r=${r%.db}
+        [ "$leader" = 0 ] || [ "$r" -le "$revision" ] || r=0
+        printf '%s %s\n' "$r" "$old"
+    done | sort -rn
+} | {
+    periods=
+    # Succeeds for the first backup of a day or a week.
+    is_first_of() { case "$periods " in *" $1 "*) return 1 ;; esac; periods="$periods $1"; }
+    while read -r r old; do
+        day=${old#*-}
+        day=${day%%T*}
+        is_kept=$((keep > 0)) keep=$((keep - 1))
+        if [ "$keep_daily" -gt 0 ] && is_first_of "$day"; then is_kept=1 keep_daily=$((keep_daily - 1)); fi
+        if [ "$keep_weekly" -gt 0 ] && is_first_of "$(date -u -d "$day" +%G-W%V)"; then is_kept=1 keep_weekly=$((keep_weekly - 1)); fi
+        [ "$is_kept" = 1 ] || rm -f -- "$old"
+    done
+}
+enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
 end 0 "saved $name"

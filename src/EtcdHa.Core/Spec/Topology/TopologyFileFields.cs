@@ -20,7 +20,9 @@ internal static class TopologyFileFields
         "extraEnvs", "kubelet", "omitArgs", "patches",
     ];
 
-    public static readonly string[] BackupSchedule = ["interval", "keepLast"];
+    public static readonly string[] BackupSchedule = ["interval", "timeOfDay", "keepLast", "keepDaily", "keepWeekly", "copy"];
+
+    public static readonly string[] BackupCopy = ["command", "credentialsFile", "timeout", "encryptionCertificate"];
 
     public static readonly string[] NameValue = ["name", "value"];
 

@@ -49,7 +49,7 @@ internal static class TopologyFileReader
             Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),
             ControlPlane = map.Items("controlPlane")?.Select(node => SshTarget(map, node, "control plane host")).ToArray(),
             ControlPlaneCertificatesDirectory = map.Text("controlPlaneCertificatesDir") ?? defaults.ControlPlaneCertificatesDirectory,
-            BackupSchedule = BackupSchedule(map.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule)),
+            BackupSchedule = BackupScheduleFields.Read(map),
             Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
         };
         return map.Text("image") is not { } image ? topology
@@ -80,16 +80,6 @@ internal static class TopologyFileReader
         Patches = [.. PatchFields.Read(map)],
         SshTarget = SshTarget(map),
     };
-
-    private static EtcdBackupScheduleSettings? BackupSchedule(YamlMapReader? map)
-    {
-        var defaults = new EtcdBackupScheduleSettings();
-        return map is null ? null : new()
-        {
-            Interval = map.Duration("interval") ?? defaults.Interval,
-            KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
-        };
-    }
 
     // extraArgs can be a list, as in kubeadm's v1beta4, or a mapping, as in older API versions.
     private static IEnumerable<EtcdNameValue> Arguments(YamlMapReader map) => map.Find("extraArgs") is YamlMap free

@@ -58,13 +58,7 @@ internal sealed class TopologyFileWriter
         SshTargets(0, "controlPlane", topology.ControlPlane);
         string? directory = topology.ControlPlaneCertificatesDirectory.Unless(defaults.ControlPlaneCertificatesDirectory);
         _yaml.Text(0, "controlPlaneCertificatesDir", directory);
-        if (topology.BackupSchedule is { } schedule)
-        {
-            _yaml.Line(0, "backupSchedule:");
-            _yaml.Duration(2, "interval", schedule.Interval);
-            _yaml.Number(2, "keepLast", schedule.KeepLast);
-        }
-
+        BackupScheduleFields.Write(_yaml, topology.BackupSchedule);
         _yaml.Line(0, topology.Members.Count == 0 ? "members: []" : "members:");
         foreach (EtcdMember member in topology.Members)
         {

@@ -8,6 +8,8 @@ namespace EtcdHa.Commands;
 /// backup is more than two backup intervals old. The state Failing means that the last backup attempt on a host failed, but a backup from
 /// the last two intervals exists. The state Missing means that a host has no backup schedule. The state Unknown means that a host could not
 /// be inspected.</para>
+/// <para>The state CopyFailing means that a host could not copy a backup to other storage. The backup stays on the host, and the next run
+/// retries the copy. The LastCopy property shows when a copy last succeeded.</para>
 /// <para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup
 /// there. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_Backup.</para>

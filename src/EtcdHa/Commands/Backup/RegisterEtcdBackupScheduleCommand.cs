@@ -3,6 +3,8 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -14,8 +16,12 @@ namespace EtcdHa.Commands;
 /// <para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill
 /// the disk is skipped.</para>
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
-/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with
-/// Copy-EtcdBackup.</para>
+/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download
+/// the backups regularly with Copy-EtcdBackup.</para>
+/// <para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the
+/// cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
+/// on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy
+/// immediately, run this cmdlet again.</para>
 /// <para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at
 /// once.</para>
 /// <para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the
@@ -23,7 +29,7 @@ namespace EtcdHa.Commands;
 /// the saved schedule.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
-/// <para>See about_EtcdHa_Backup.</para>
+/// <para>See about_EtcdHa_Backup and about_EtcdHa_OffsiteBackup.</para>
 /// </remarks>
 /// <example>
 /// <summary>Back up every six hours</summary>
@@ -35,13 +41,22 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Register-EtcdBackupSchedule -Interval 1h -KeepLast 24</code>
 /// <para>Each host keeps up to 24 backups.</para>
 /// </example>
+/// <example>
+/// <summary>Copy an encrypted backup to S3 every night</summary>
+/// <code>$topology | Register-EtcdBackupSchedule -Interval 24h -TimeOfDay 02:30 -CopyCommand 'rclone copy "$BACKUP_DIR" offsite:etcd/prod'
+/// -CopyCredentialsFile /etc/etcdha/backup.env -EncryptionCertificatePath ./backup.crt</code>
+/// <para>The file /etc/etcdha/backup.env on each host defines the rclone remote named offsite.</para>
+/// </example>
 [Cmdlet(VerbsLifecycle.Register, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
+    private string? _certificate;
+    private bool _hasTimeOfDay;
+
     /// <summary>
-    /// The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a
-    /// random delay of up to one twelfth of the interval.
+    /// The time between backups, such as 1h or 6h. Without -TimeOfDay, the hosts' timers fire at different times within the interval, with
+    /// a random delay of up to one twelfth of the interval.
     /// </summary>
     [Parameter, DurationTransformation, ArgumentCompleter(typeof(BackupIntervalCompleter))]
     [PSDefaultValue(Help = "from the topology, or 6h")]
@@ -51,22 +66,65 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
     [Parameter, ValidateRange(1, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 8")]
     public int? KeepLast { get; set; }
 
+    /// <summary>The number of days (UTC) for which each host also keeps its newest backup. Days without a backup are not counted.</summary>
+    [Parameter, ValidateRange(0, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 0")]
+    public int? KeepDaily { get; set; }
+
+    /// <summary>The number of weeks for which each host also keeps its newest backup. Weeks without a backup are not counted.</summary>
+    [Parameter, ValidateRange(0, BackupScheduleRules.MaxKeepLast), PSDefaultValue(Help = "from the topology, or 0")]
+    public int? KeepWeekly { get; set; }
+
+    /// <summary>
+    /// The time of a backup in UTC, such as 02:30. The other backups of the day follow at the interval. To remove the setting, specify
+    /// $null.
+    /// </summary>
+    [Parameter, PSDefaultValue(Help = "from the topology")]
+    public TimeSpan? TimeOfDay { get; set; }
+
+    /// <summary>
+    /// The shell command that copies one backup to other storage. The command runs as root on the host, and must not contain a secret. The
+    /// variable BACKUP_DIR names a folder that contains only the files of the backup, and BACKUP_NAME is the name of the backup. Use single
+    /// quotes, so that PowerShell does not expand these variables. To stop copying, specify an empty string.
+    /// </summary>
+    [Parameter, PSDefaultValue(Help = "from the topology")]
+    public string? CopyCommand { get; set; }
+
+    /// <summary>
+    /// The absolute path of a file on the hosts with NAME=value lines, which become environment variables of the copy command. Create this
+    /// file on every host, with the owner root and the mode 0600. To remove the setting, specify an empty string.
+    /// </summary>
+    [Parameter, PSDefaultValue(Help = "from the topology")]
+    public string? CopyCredentialsFile { get; set; }
+
+    /// <summary>How long the copy command may run for one backup; at most 6h.</summary>
+    [Parameter, DurationTransformation, PSDefaultValue(Help = "from the topology, or 10m")]
+    public TimeSpan? CopyTimeout { get; set; }
+
+    /// <summary>
+    /// The path of a certificate with an RSA key, in PEM format. The hosts encrypt each snapshot for this certificate before they copy the
+    /// snapshot. The certificate is saved in the topology. To stop encrypting, specify an empty string.
+    /// </summary>
+    [Parameter, PSDefaultValue(Help = "from the topology")]
+    public string? EncryptionCertificatePath { get; set; }
+
     private protected override string Activity => "Scheduling backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)
-        => BackupScheduleRules.Check(Interval is { } interval ? new() { Interval = interval } : null);
+    {
+        _hasTimeOfDay = MyInvocation.BoundParameters.ContainsKey(nameof(TimeOfDay));
+        _certificate = string.IsNullOrEmpty(EncryptionCertificatePath) ? EncryptionCertificatePath : ReadCertificate(EncryptionCertificatePath);
+
+        // The saved schedule is not known yet, so only the parameters are checked here.
+        BackupScheduleRules.Check(WithParameters(new() { Copy = new() { Command = "true" } }));
+    }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
-        EtcdBackupScheduleSettings current = context.Topology.BackupSchedule ?? new();
-        var schedule = new EtcdBackupScheduleSettings
-        {
-            Interval = Interval ?? current.Interval,
-            KeepLast = KeepLast ?? current.KeepLast,
-        };
+        EtcdBackupScheduleSettings schedule = WithParameters(context.Topology.BackupSchedule ?? new());
+        BackupScheduleRules.Check(schedule);
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
             // Refuse to change the backup schedule for only some of the members, because all hosts must use the same schedule.
@@ -78,5 +136,36 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         }
 
         return new BackupScheduleProcedure(context, members, schedule);
+    }
+
+    private static string? Setting(string? parameter, string? saved) => parameter is null ? saved : parameter.Length == 0 ? null : parameter;
+
+    private string ReadCertificate(string path)
+    {
+        string file = FilePaths.Existing(this, path, literal: true)[0];
+
+        // An empty file must fail the validation. It must not turn encryption off.
+        return new StagingFiles(Path.GetDirectoryName(file)!).ReadText(file) + "\n";
+    }
+
+    private EtcdBackupScheduleSettings WithParameters(EtcdBackupScheduleSettings saved)
+    {
+        EtcdBackupCopySettings copy = saved.Copy ?? new();
+        copy = copy with
+        {
+            Command = CopyCommand ?? copy.Command,
+            CredentialsFile = Setting(CopyCredentialsFile, copy.CredentialsFile),
+            Timeout = CopyTimeout ?? copy.Timeout,
+            EncryptionCertificate = Setting(_certificate, copy.EncryptionCertificate),
+        };
+        return saved with
+        {
+            Interval = Interval ?? saved.Interval,
+            TimeOfDay = _hasTimeOfDay ? TimeOfDay : saved.TimeOfDay,
+            KeepLast = KeepLast ?? saved.KeepLast,
+            KeepDaily = KeepDaily ?? saved.KeepDaily,
+            KeepWeekly = KeepWeekly ?? saved.KeepWeekly,
+            Copy = CopyCommand is "" || copy == new EtcdBackupCopySettings() ? null : copy,
+        };
     }
 }

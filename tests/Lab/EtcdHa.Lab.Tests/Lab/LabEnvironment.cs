@@ -9,6 +9,9 @@ public static class LabEnvironment
 
     internal static string State => Variable("ETCDHA_LAB_STATE");
 
+    /// <summary>The folder of the lab's cache.</summary>
+    internal static string Home => Variable("ETCDHA_LAB_HOME");
+
     internal static string Key => Variable("ETCDHA_LAB_KEY");
 
     internal static string OperatorPassword => File.ReadAllText(Variable("ETCDHA_LAB_OPERATOR_PASSWORD_FILE")).Trim();
