@@ -54,8 +54,17 @@ internal sealed class LabCluster : IDisposable
     {
         string reported = await Programs.RunAsync(
             "env", "", "-C", Folder, $"HOSTS={string.Join(' ', _members.Select(m => $"{m.Name}={m.Address}"))}",
-            $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "180", "bash", Bench.Script("rivals.sh"), function, argument);
+            $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "600", "bash", Bench.Script("rivals.sh"), function, argument);
         return reported.Length == 0 ? 0 : double.Parse(reported, CultureInfo.InvariantCulture);
+    }
+
+    /// <returns>The longest time in milliseconds between two acknowledged writes during a change.</returns>
+    public async Task<double> WriteGapAsync(Func<Task> change)
+    {
+        Task<double> writer = RivalAsync("longest_write_gap");
+        await change();
+        await File.WriteAllTextAsync($"{Folder}/done", "");
+        return await writer;
     }
 
     public void Dispose() => Array.ForEach(_proxies, proxy => proxy.Dispose());

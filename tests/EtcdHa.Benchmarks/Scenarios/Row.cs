@@ -16,6 +16,9 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
     /// <summary>The most that the ratio should be; without a rival the value.</summary>
     public double? Target { get; init; }
 
+    /// <summary>The reason that is printed if the target is missed.</summary>
+    public string? IfMissed { get; init; }
+
     public double Value => Median(Samples);
     public double? RivalValue => RivalSamples is null ? null : Median(RivalSamples);
     public double? Ratio => Value / RivalValue;
@@ -30,7 +33,7 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
     public override string ToString()
     {
         string? limit = Rival is null ? Amount(Target) : Target?.ToString(CultureInfo.InvariantCulture);
-        string target = IsMet is { } isMet ? $"≤ {limit}: {(isMet ? "met" : "**missed**")}" : "";
+        string target = IsMet is { } isMet ? $"≤ {limit}: {(isMet ? "met" : $"**missed** {IfMissed}".TrimEnd())}" : "";
         return FormattableString.Invariant($"| {What} | {Amount(Value)} | {Rival} | {Amount(RivalValue)} | {Ratio:0.00} | {target} |");
     }
 

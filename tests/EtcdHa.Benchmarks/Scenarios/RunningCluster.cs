@@ -34,18 +34,10 @@ internal static class RunningCluster
             3, () => cluster.RivalAsync("roll"), () => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}"));
         yield return new("rolling change of one argument", took[1], "3 restarts, 5 s between", took[0]) { Target = 1.3 };
         took = await Rounds.TakeAsync(
-            3, () => WriteGapAsync(() => cluster.RivalAsync("roll")),
-            () => WriteGapAsync(() => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}")));
+            3, () => cluster.WriteGapAsync(() => cluster.RivalAsync("roll")),
+            () => cluster.WriteGapAsync(() => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}")));
         yield return new("longest pause of a writer during a rolling change", took[1], "3 restarts, 5 s between", took[0]) { Target = 1 };
         await cluster.ResetAsync();
-
-        async Task<double> WriteGapAsync(Func<Task> change)
-        {
-            Task<double> writer = cluster.RivalAsync("longest_write_gap");
-            await change();
-            await File.WriteAllTextAsync($"{cluster.Folder}/done", "");
-            return await writer;
-        }
     }
 
     /// <summary>A backup, checked byte by byte and against the members, and a real etcd started with it.</summary>

@@ -19,6 +19,8 @@ internal static class ScenarioRunner
         ("Running", RunningCluster.LooksAsync),
         ("Roll", RunningCluster.RollAsync),
         ("Drill", RunningCluster.DrillAsync),
+        ("Recovery", Recovery.OfMediumClusterAsync),
+        ("LargeRestore", Recovery.OfLargeClusterAsync),
         ("Several", NewCluster.SeveralAsync),
         ("Clusters", RunningCluster.ManyAsync),
         ("Start", Workstation.StartAsync),

@@ -19,10 +19,10 @@ timed() {
     echo $(((${EPOCHREALTIME/[.,]/} - start) / 1000))
 }
 
-on_all() { # COMMAND
+on_all() { # COMMAND [INPUT-FILE]
     local name job jobs=()
     for name in "${names[@]}"; do
-        ssh "$name" "sudo sh -ec '$1'" &
+        ssh "$name" "sudo sh -ec '$1'" <"${2:-/dev/null}" &
         jobs+=($!)
     done
     for job in "${jobs[@]}"; do wait "$job"; done
@@ -88,12 +88,77 @@ longest_write_gap() {
     local endpoints now last longest=0
     endpoints=$(printf 'https://%s:2379,' "${addresses[@]}")
     last=${EPOCHREALTIME/[.,]/}
-    until rm 'done' 2>/dev/null; do
+    while :; do
         etcdctl --endpoints "${endpoints%,}" --command-timeout 500ms put gap "$last" >/dev/null 2>&1 || continue
         now=${EPOCHREALTIME/[.,]/}
         longest=$((now - last > longest ? now - last : longest)) last=$now
+        if rm 'done' 2>/dev/null; then break; fi
     done
     echo $((longest / 1000))
+}
+
+remove_backups() { rm -rf backups; }
+
+backup() {
+    timed etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save rival.db
+    rm rival.db
+}
+
+stop_etcd="mv $manifest /etc/kubernetes/stopped.yaml; while pgrep -x etcd >/dev/null; do sleep 0.02; done"
+start_etcd="mv /etc/kubernetes/stopped.yaml $manifest"
+
+# The lab's disks are in memory, so data that an earlier round moved aside is deleted too.
+delete_old_data() { on_all 'rm -rf /var/lib/etcd.* /var/lib/etcd/member.* /var/lib/snapshot.db'; }
+
+lose_data() {
+    on_all "$stop_etcd; rm -rf /var/lib/etcd/*"
+    delete_old_data
+}
+
+# The last member is replaced as in etcd's guide. etcd refuses a change until its peers have been connected for 5 s.
+replace() {
+    delete_old_data
+    sleep 6
+    timed replace_last
+    sleep 6
+}
+
+replace_last() {
+    local endpoint=https://${addresses[0]}:2379 name=${names[-1]} id
+    id=$(etcdctl --endpoints "$endpoint" member list | grep " $name," | cut -d, -f1)
+    etcdctl --endpoints "$endpoint" member remove "$id"
+    ssh "$name" "sudo sh -ec '$stop_etcd; mv /var/lib/etcd/member /var/lib/etcd/member.old'"
+    until etcdctl --endpoints "$endpoint" member add "$name" --peer-urls "https://${addresses[-1]}:2380"; do sleep 0.2; done
+    ssh "$name" "sudo sh -ec 'sed -i s/initial-cluster-state=new/initial-cluster-state=existing/ /etc/kubernetes/stopped.yaml; $start_etcd'"
+    healthy
+}
+
+# The rival keeps the cluster's initial-cluster-token, so that the module still recognizes the cluster in the next round.
+restore() {
+    lose_data
+    timed restore_lost
+}
+
+restore_lost() {
+    upload_snapshot
+    restore_and_start
+}
+
+roll_back() {
+    delete_old_data
+    upload_snapshot
+    on_all "$stop_etcd; mv /var/lib/etcd/member /var/lib/etcd/member.old"
+    restore_and_start >&2
+}
+
+upload_snapshot() { on_all 'cat >/var/lib/snapshot.db' backups/snapshot.db; }
+
+restore_and_start() {
+    on_all "podman run --rm --network none -v /var/lib:/var/lib \$(sed -n \"s/.* image: //p\" /etc/kubernetes/stopped.yaml) \
+        etcdutl snapshot restore /var/lib/snapshot.db --data-dir /var/lib/etcd.new \
+        \$(grep -oE -e \"--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*\" /etc/kubernetes/stopped.yaml)
+        mv /var/lib/etcd.new/member /var/lib/etcd/; $start_etcd"
+    healthy
 }
 
 # The page's way of a member's files, and a look at their checksums.

@@ -1,0 +1,85 @@
+namespace EtcdHa.Benchmarks.Scenarios;
+
+/// <summary>Backup, restore and member replacement with a large database, compared with the same work by hand.</summary>
+internal static class Recovery
+{
+    public static async IAsyncEnumerable<Row> OfMediumClusterAsync(Bench bench)
+    {
+        using LabCluster cluster = await FilledAsync(bench, 400);
+        List<double>[] took = await Rounds.TakeAsync(
+            5, () => BackUpAsync(bench.Warm, cluster), () => cluster.RivalAsync("backup"));
+        yield return new("verified backup of 400 MB", took[0], "etcdctl snapshot save", took[1])
+        {
+            Target = 1.2,
+            IfMissed = "EtcdHa also reads every database page, and all members hash their data for comparison.",
+        };
+
+        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), () => bench.Warm.RunAsync(
+            $"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false"));
+        yield return new("replacing a member with 400 MB", took[1], "etcdctl member remove and add", took[0])
+        {
+            Target = 1.5,
+            IfMissed = "EtcdHa saves a snapshot first, waits for a stable cluster, adds the member as a learner, and compares the data.",
+        };
+
+        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("restore"), () => RestoreAsync(bench.Warm, cluster));
+        yield return RestoreRow("400 MB", took);
+
+        took = await Rounds.TakeAsync(
+            3, () => cluster.WriteGapAsync(() => cluster.RivalAsync("roll_back")),
+            () => cluster.WriteGapAsync(() => bench.Warm.RunAsync($"{Restore(cluster)} -Rollback")));
+        yield return new("time without writes during a rollback of 400 MB", took[1], "stop, etcdutl snapshot restore, start", took[0])
+        {
+            Target = 1,
+            IfMissed = "EtcdHa checks each host's files before it starts etcd. etcd's first election also takes a random time.",
+        };
+        await cluster.ResetAsync();
+    }
+
+    public static async IAsyncEnumerable<Row> OfLargeClusterAsync(Bench bench)
+    {
+        using LabCluster cluster = await FilledAsync(bench, 2000);
+        await BackUpAsync(bench.Warm, cluster);
+        using Prompt prompt = await Prompt.StartAsync();
+        await prompt.RunAsync(bench.Import);
+        yield return RestoreRow(
+            "2 GB, once,", await Rounds.TakeAsync(1, () => cluster.RivalAsync("restore"), () => RestoreAsync(prompt, cluster)));
+        yield return new("peak memory above an empty pwsh, restore of 2 GB", [prompt.Memory])
+        {
+            Unit = "MB",
+            Target = 120,
+            IfMissed = "SSH.NET allocates buffers for each packet, and .NET collects them late.",
+        };
+        await cluster.ResetAsync();
+    }
+
+    private static Row RestoreRow(string size, List<double>[] took)
+        => new($"restore of {size} until the cluster is healthy", took[1], "parallel ssh copy and etcdutl snapshot restore", took[0])
+        {
+            Target = 1.5,
+            IfMissed = "EtcdHa also verifies the snapshot, runs the preflight checks, and compares the data of the restored members.",
+        };
+
+    private static async Task<LabCluster> FilledAsync(Bench bench, int megabytes)
+    {
+        LabCluster cluster = new(bench);
+        await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+        await cluster.RivalAsync("fill", $"{megabytes}");
+        return cluster;
+    }
+
+    private static async Task<double> BackUpAsync(Prompt prompt, LabCluster cluster)
+    {
+        await cluster.RivalAsync("remove_backups");
+        return await prompt.RunAsync($"{cluster.Topology} | Backup-EtcdCluster {cluster.Folder}/backups/snapshot.db");
+    }
+
+    private static async Task<double> RestoreAsync(Prompt prompt, LabCluster cluster)
+    {
+        await cluster.RivalAsync("lose_data");
+        return await prompt.RunAsync(Restore(cluster));
+    }
+
+    private static string Restore(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -ClusterName infra0,infra1,infra2 "
+        + $"-SnapshotPath {cluster.Folder}/backups/snapshot.db -Confirm:$false";
+}
