@@ -44,7 +44,7 @@ internal static partial class BackupCopy
             """);
     }
 
-    /// <summary>Returns a read-only query that finds the reason why a host cannot copy backups. The result is null if the host can.</summary>
+    /// <summary>Returns a read-only query for the reason why a host cannot copy backups. The result is null if the host can.</summary>
     public static HostQuery<BackupCopyProblem?> Problem(EtcdBackupCopySettings copy) => new(
         CheckFunction(copy) + "copy_problem | sed 's/^/copy-problem|/'\n",
         answer => answer.Rows("copy-problem", 2).Select(row => new BackupCopyProblem(ErrorOf(row[0]), row[1])).FirstOrDefault());

@@ -80,7 +80,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
     public object? CopyCommand { get; set; }
 
     // If -Path is a file, only the first cluster can write it.
-    private protected override bool IsSequential => _path.EndsWith(".db", StringComparison.Ordinal);
+    private protected override bool IsSequential => BackupFiles.CompressionOf(_path) is not null;
 
     private protected override string Activity => "Taking a backup";
     private protected override StagingUse Staging => StagingUse.IfPresent;

@@ -16,8 +16,8 @@ namespace EtcdHa.Commands;
 /// <para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill
 /// the disk is skipped.</para>
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
-/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download
-/// the backups regularly with Copy-EtcdBackup.</para>
+/// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or
+/// download the backups regularly with Copy-EtcdBackup.</para>
 /// <para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the
 /// cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
 /// on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy
@@ -115,7 +115,8 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
     private protected override void Check(EtcdTopology topology)
     {
         _hasTimeOfDay = MyInvocation.BoundParameters.ContainsKey(nameof(TimeOfDay));
-        _certificate = string.IsNullOrEmpty(EncryptionCertificatePath) ? EncryptionCertificatePath : ReadCertificate(EncryptionCertificatePath);
+        _certificate = string.IsNullOrEmpty(EncryptionCertificatePath)
+            ? EncryptionCertificatePath : ReadCertificate(EncryptionCertificatePath);
 
         // The saved schedule is not known yet, so only the parameters are checked here.
         BackupScheduleRules.Check(WithParameters(new() { Copy = new() { Command = "true" } }));
@@ -138,7 +139,8 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         return new BackupScheduleProcedure(context, members, schedule);
     }
 
-    private static string? Setting(string? parameter, string? saved) => parameter is null ? saved : parameter.Length == 0 ? null : parameter;
+    private static string? Setting(string? parameter, string? saved)
+        => parameter is null ? saved : parameter.Length == 0 ? null : parameter;
 
     private string ReadCertificate(string path)
     {

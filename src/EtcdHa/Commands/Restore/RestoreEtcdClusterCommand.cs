@@ -194,6 +194,9 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
+    // The parameters name one cluster and one source of data.
+    private protected override bool IsSequential => true;
+
     private protected override string Activity => "Restoring the cluster";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
