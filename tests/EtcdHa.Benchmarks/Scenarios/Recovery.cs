@@ -38,8 +38,11 @@ internal static class Recovery
 
     public static async IAsyncEnumerable<Row> OfLargeClusterAsync(Bench bench)
     {
-        using LabCluster cluster = await FilledAsync(bench, 2000);
-        await BackUpAsync(bench.Warm, cluster);
+        // Three members would need too much memory for their logs while they are filled, so the snapshot comes from a single member.
+        using LabCluster source = await FilledAsync(bench, 1950, members: 1);
+        await BackUpAsync(bench.Warm, source);
+        using LabCluster cluster = await FilledAsync(bench, 0);
+        Directory.Move($"{source.Folder}/backups", $"{cluster.Folder}/backups");
         using Prompt prompt = await Prompt.StartAsync();
         await prompt.RunAsync(bench.Import);
         yield return RestoreRow(
@@ -60,9 +63,9 @@ internal static class Recovery
             IfMissed = "EtcdHa also verifies the snapshot, runs the preflight checks, and compares the data of the restored members.",
         };
 
-    private static async Task<LabCluster> FilledAsync(Bench bench, int megabytes)
+    private static async Task<LabCluster> FilledAsync(Bench bench, int megabytes, int members = 3)
     {
-        LabCluster cluster = new(bench);
+        LabCluster cluster = new(bench, members);
         await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
         await cluster.RivalAsync("fill", $"{megabytes}");
         return cluster;

@@ -32,7 +32,11 @@ internal static class RunningCluster
         // The rival changes an argument, and the module changes it back.
         List<double>[] took = await Rounds.TakeAsync(
             3, () => cluster.RivalAsync("roll"), () => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}"));
-        yield return new("rolling change of one argument", took[1], "3 restarts, 5 s between", took[0]) { Target = 1.3 };
+        yield return new("rolling change of one argument", took[1], "3 restarts, 5 s between", took[0])
+        {
+            Target = 1.3,
+            IfMissed = "EtcdHa also waits for 5 stable seconds before the first member and after the last.",
+        };
         took = await Rounds.TakeAsync(
             3, () => cluster.WriteGapAsync(() => cluster.RivalAsync("roll")),
             () => cluster.WriteGapAsync(() => bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}")));

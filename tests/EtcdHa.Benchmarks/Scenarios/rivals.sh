@@ -157,7 +157,12 @@ restore_and_start() {
     on_all "podman run --rm --network none -v /var/lib:/var/lib \$(sed -n \"s/.* image: //p\" /etc/kubernetes/stopped.yaml) \
         etcdutl snapshot restore /var/lib/snapshot.db --data-dir /var/lib/etcd.new \
         \$(grep -oE -e \"--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*\" /etc/kubernetes/stopped.yaml)
-        mv /var/lib/etcd.new/member /var/lib/etcd/; $start_etcd"
+        mv /var/lib/etcd.new/member /var/lib/etcd/"
+
+    # Members that start together wait 14 s for each other in etcd's initial corruption check. The rival knows how to avoid that.
+    for name in "${names[@]}"; do
+        ssh "$name" "sudo $start_etcd; until ss -Hltn | grep -q :2381; do sleep 0.02; done"
+    done
     healthy
 }
 

@@ -46,6 +46,54 @@ public sealed class RealKubernetesTests
 
     [LabFact]
     [Soak]
+    public void Kubectl_reads_the_restored_objects_after_a_drill_a_rollback_a_rebuild_and_the_restore_of_the_last_member()
+    {
+        const string Restore = "Restore-EtcdCluster -ClusterName 'infra0,infra1,infra2'";
+        TimeSpan timeout = TimeSpan.FromMinutes(10);
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        (LabHost spare, LabHost controlPlane) = (hosts[3], hosts[4]);
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder);
+        InitControlPlane(folder, controlPlane);
+        controlPlane.Kubectl("create configmap in-the-backup");
+        folder.Succeed("T | Backup-EtcdCluster -Path ./backups -Compression Zstd");
+        controlPlane.Kubectl("delete configmap in-the-backup");
+        controlPlane.Kubectl("create configmap newer");
+
+        string apiServer = controlPlane.ApiServerProcess();
+        folder.Succeed($"{Restore} -SnapshotPath ./backups -CopyName drill -Address infra0={spare.Address}", timeout);
+        spare.RunApiServerLike(controlPlane);
+        Assert.Equal(["in-the-backup"], ConfigMaps(spare));
+        Assert.Equal(["newer"], ConfigMaps(controlPlane));
+        Assert.Equal(apiServer, controlPlane.ApiServerProcess());
+        spare.Root("rm /etc/kubernetes/manifests/kube-apiserver.yaml");
+        MemberData.LoseHost(spare);
+
+        folder.Succeed($"$rollback = T | {Restore} -SnapshotPath ./backups -Rollback", timeout);
+        Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
+        folder.Succeed($"T | {Restore} -SnapshotPath $rollback.Details.UndoSnapshotPath -Rollback", timeout);
+        Assert.Equal(["newer"], ConfigMaps(controlPlane));
+
+        // Only the backup folder is left. The new cluster has a new CA, and one member has a new address.
+        MemberData.LoseHost(hosts[0], hosts[1], hosts[2]);
+        folder.Succeed("Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
+        folder.Succeed($"{Restore} -SnapshotPath ./backups -Address infra2={spare.Address}", timeout);
+        Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
+        folder.RequireNoDrift();
+
+        controlPlane.Kubectl("create configmap on-the-survivor");
+        folder.Succeed("T | Compare-EtcdData");
+        MemberData.LoseHost(hosts[1], spare);
+        folder.Succeed($"T | {Restore} -FromMember infra0 -SingleMember", timeout);
+        Assert.Equal(["in-the-backup", "on-the-survivor"], ConfigMaps(controlPlane));
+
+        static IEnumerable<string> ConfigMaps(LabHost server)
+            => server.Kubectl("--tls-server-name kubernetes get configmaps --output jsonpath='{.items[*].metadata.name}'")
+                .Split(' ').Except(["kube-root-ca.crt"]);
+    }
+
+    [LabFact]
+    [Soak]
     public async Task No_request_fails_during_a_CA_rotation_with_two_API_servers()
     {
         LabHost[] controlPlane = [.. LabEnvironment.Hosts(5).Skip(3)];

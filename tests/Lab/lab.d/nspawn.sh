@@ -6,7 +6,7 @@
 nspawn_prepare() {
     install_tools systemd-nspawn:systemd-container mountpoint:util-linux
     mkdir -p "$LAB_MACHINES"
-    mountpoint -q "$LAB_MACHINES" || mount -t tmpfs -o mode=0755 "$LAB_NETNS" "$LAB_MACHINES"
+    mountpoint -q "$LAB_MACHINES" || mount -t tmpfs -o mode=0755,size=75% "$LAB_NETNS" "$LAB_MACHINES"
 }
 
 nspawn_plug() { plug_veth "$1"; }

@@ -131,13 +131,23 @@ internal static class InstallPhase
             new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
             context.Hosts.NameOf,
             member => context.Hosts.OpenAsync(member, cancellationToken))));
-        IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
+        Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
             [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
             new PreflightOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
             context.Clock,
             text => context.Events.Progress(null, text),
             cancellationToken);
+        IReadOnlyList<EtcdHostCheck> rows = await CheckAsync();
+
+        // A command that was killed during these checks leaves its listeners on etcd's ports. They must not block the resumed command.
+        if (rows.Where(TemporaryListener.MayHaveCaused).Select(r => r.Member).Distinct().ToArray() is [_, ..] blocked)
+        {
+            HostQuery stop = new(TemporaryListener.StopScript(TemporaryListener.MarkerPrefix));
+            await context.OnHostsAsync(blocked, (_, session, token) => session.QueryAsync([stop], token), cancellationToken);
+            rows = await CheckAsync();
+        }
+
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
         // Do not report a stopped kubelet on a host where etcd is not installed yet. An interrupted installation may have configured the

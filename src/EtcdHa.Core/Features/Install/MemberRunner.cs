@@ -23,16 +23,22 @@ internal sealed class MemberRunner(
     public IReadOnlyList<EtcdMember> RollingMembers { get; } =
         [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
 
+    // The members that are not changed one at a time, and whose hosts have not failed.
+    private EtcdMember[] Others => [.. request.Members.Except(RollingMembers).Where(m => !failures.Contains(m))];
+
     /// <summary>
     /// Runs the installation steps that do not start etcd, on the hosts in parallel. Hosts on which the plan restarts etcd or the kubelet
     /// (<see cref="RollingMembers"/>) are skipped here, and are changed later, one at a time.
     /// </summary>
-    public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(startsEtcd: false, cancellationToken);
+    public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(Others, startsEtcd: false, cancellationToken);
 
-    /// <summary>Runs the installation steps that start etcd. The hosts are processed in parallel.</summary>
+    /// <summary>
+    /// Runs the installation steps that start etcd. The hosts are processed in parallel, unless the members would then wait for each other
+    /// in etcd's <see cref="InitialCorruptCheck"/>.
+    /// </summary>
     /// <exception cref="HostsFailedException">The cluster is new, and so many hosts have failed that the remaining hosts cannot form a
     /// quorum.</exception>
-    public Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         EtcdPlan plan = planned.Plan!;
         int all = request.Topology.Members.Count;
@@ -45,7 +51,28 @@ internal sealed class MemberRunner(
             throw new HostsFailedException();
         }
 
-        return RunInParallelAsync(startsEtcd: true, cancellationToken);
+        MemberFacts[] starting = [.. planned.Facts.Where(facts => Others.Any(m => m.Name == facts.Member.Name))];
+        HostQuery?[] waits =
+        [
+            .. starting.Select(facts => facts.Etcd is { MayRun: false, DataIds: not null }
+                ? InitialCorruptCheck.WaitQuery(facts.Target.Manifest) : null),
+        ];
+        if (waits.Contains(null))
+        {
+            await RunInParallelAsync(Others, startsEtcd: true, cancellationToken);
+            return;
+        }
+
+        foreach ((EtcdMember member, HostQuery? wait) in starting.Select(facts => facts.Member).Zip(waits))
+        {
+            await RunInParallelAsync([member], startsEtcd: true, cancellationToken);
+            if (member != starting[^1].Member && !failures.Contains(member))
+            {
+                await HostWork.TryAsync(
+                    member, Abandon, async (_, token) => await (await context.Hosts.OpenAsync(member, token)).QueryAsync([wait!], token),
+                    cancellationToken);
+            }
+        }
     }
 
     /// <summary>Installs the members whose running etcd or kubelet must be restarted. These members are changed one at a time.</summary>
@@ -64,26 +91,29 @@ internal sealed class MemberRunner(
             (member, _) => Skip(member), cancellationToken);
     }
 
-    private Task RunInParallelAsync(bool startsEtcd, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
-        request.Members.Except(RollingMembers).Where(m => !failures.Contains(m)),
-        context.Settings.ThrottleLimit,
-        failures.Events with { HostFailed = Abandon },
-        async (member, token) =>
-        {
-            try
+    private Task RunInParallelAsync(EtcdMember[] members, bool startsEtcd, CancellationToken cancellationToken)
+        => ParallelHosts.ForEachHostAsync(
+            members,
+            context.Settings.ThrottleLimit,
+            failures.Events with { HostFailed = Abandon },
+            async (member, token) =>
             {
-                // Pass null for the installation steps that start etcd, so that the host is inspected again first. All other steps reuse
-                // the host state that was read when the plan was created.
-                MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
-                await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
-            }
-            catch (DisruptionDeferredException)
-            {
-                throw new EtcdClusterException(
-                    EtcdError.PlanChanged, member, "etcd was started after the plan was created, so a planned step could now restart etcd");
-            }
-        },
-        cancellationToken);
+                try
+                {
+                    // Pass null for the installation steps that start etcd, so that the host is inspected again first. All other steps
+                    // reuse the host state that was read when the plan was created.
+                    MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
+                    IEnumerable<HostPhase> phases = InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd);
+                    await PhasesAsync(member, phases, isAlone: false, known, token);
+                }
+                catch (DisruptionDeferredException)
+                {
+                    throw new EtcdClusterException(
+                        EtcdError.PlanChanged, member,
+                        "etcd was started after the plan was created, so a planned step could now restart etcd");
+                }
+            },
+            cancellationToken);
 
     // Runs the installation phases on one host, in order. A phase is a group of steps, such as the steps that configure the kubelet. If the
     // host has no etcd yet, a phase may start while the previous phase is still waiting, for example for the kubelet to start.

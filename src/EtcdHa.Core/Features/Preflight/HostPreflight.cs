@@ -42,7 +42,7 @@ internal static class HostPreflight
         return [.. Rows(runs)];
     }
 
-    private static string NewMarker() => "etcdha-preflight-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
+    private static string NewMarker() => TemporaryListener.MarkerPrefix + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
     // Returns the etcd ports that one host must be able to connect to: the ports on every other host of the cluster.
     private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)

@@ -13,6 +13,9 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal static class TemporaryListener
 {
+    /// <summary>The start of the word that marks a listener's command line.</summary>
+    public const string MarkerPrefix = "etcdha-preflight-";
+
     /// <summary>
     /// How long the temporary TCP listener on etcd's ports may run before it exits by itself. This limit frees the ports even if the
     /// workstation crashes or the SSH connection is lost.
@@ -72,6 +75,10 @@ internal static class TemporaryListener
         printf 'listener-was|%s\n' "$was"
 
         """;
+
+    /// <summary>Checks whether a failed check may have been caused by the listener of a command that was killed.</summary>
+    public static bool MayHaveCaused(EtcdHostCheck row) => row is { Check: EtcdHostCheckKind.Port, Severity: EtcdCheckSeverity.Error }
+        && row.Finding.Contains("in use by systemd-", StringComparison.Ordinal);
 
     public static int[] Ports(PreflightSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];

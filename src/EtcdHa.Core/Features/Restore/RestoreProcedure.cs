@@ -103,7 +103,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token => Topology = await Restore.RecordAsync(state, token),
             },
-            new("start-members", "Start all members together, disarm any alarms saved in the snapshot, and wait until all are healthy")
+            new("start-members", "Start all members, disarm any alarms saved in the snapshot, and wait until all are healthy")
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
                 Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),

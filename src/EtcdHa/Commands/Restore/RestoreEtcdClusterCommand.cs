@@ -24,7 +24,7 @@ namespace EtcdHa.Commands;
 /// disk space. Snapshots may be compressed with gzip, zstd or zip.</para>
 /// <para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's
 /// etcd image. When all hosts have the restored data, the cmdlet
-/// stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</para>
+/// stops the old members and renames their data directories. It then starts all members with a new initial-cluster-token.</para>
 /// <para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member
 /// accepts a write.</para>
 /// <para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy

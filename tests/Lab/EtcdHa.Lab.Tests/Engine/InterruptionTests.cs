@@ -19,6 +19,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     // The number of verbose lines after the start of a phase.
     private int[] _moments = [0, 1, 5];
 
+    // What is piped to the command.
+    private string _input = "T | ";
+
     // The host whose etcdctl the test uses. It is the first host, until a migration stops that host's member.
     private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
 
@@ -224,6 +227,54 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     [LabFact]
     [Soak]
+    public void An_interrupted_rollback_resumes()
+    {
+        Build();
+        Write();
+        _folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Witness.Ctl("ctl put acknowledged-after-the-backup yes");
+        _moments = [0, 2];
+
+        Interrupt("Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Rollback", () => { });
+
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
+    public void An_interrupted_restore_of_the_last_member_resumes()
+    {
+        Build();
+        Write();
+        LoseData(_hosts[1], _hosts[2]);
+        _moments = [0, 2];
+
+        Interrupt("Restore-EtcdCluster -FromMember infra0 -SingleMember -ClusterName \"$(T)\"", () => { }, "ClusterHasQuorum");
+
+        Assert.Equal(1, Voters());
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
+    public void An_interrupted_rebuild_on_another_host_resumes()
+    {
+        Build();
+        Write();
+        _folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
+        MemberData.LoseHost([.. _hosts.Take(3)]);
+        (_moments, _input) = ([0, 2], "");
+
+        Interrupt(
+            $"Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
+            () => { }, "ClusterHasQuorum");
+
+        Assert.Contains(_hosts[3].Address, Witness.Ctl("ctl member list"), StringComparison.Ordinal);
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Soak]
     public void An_interrupted_migration_and_its_undo_resume()
     {
         using var cluster = new StackedCluster(clusters.Reset());
@@ -315,7 +366,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
             using OperatorFolder lost = _folder;
             _folder = lost.Copy("+");
             Directory.Delete(lost.Path, recursive: true);
-            _folder.Succeed("T | Unlock-EtcdHost | Out-Null");
+            _folder.Succeed("if (Test-Path ./etcd.yaml) { T | Unlock-EtcdHost | Out-Null }");
 
             // A host that is being added or removed is not in the topology.
             Parallel.ForEach(_hosts, host => host.Root("[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock"));
@@ -325,7 +376,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     private (bool WasInterrupted, string Error) Run(string command, HashSet<(string, int)> visited)
     {
         using Process process = _folder.Start($$"""
-            try { T | {{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
+            try { {{_input}}{{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
             catch { [Console]::Error.WriteLine("$($_.FullyQualifiedErrorId) $_") }
             """);
         Task<string> errors = process.StandardError.ReadToEndAsync();

@@ -24,6 +24,25 @@ internal static class ControlPlaneHost
         host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
     }
 
+    /// <summary>Starts only an API server on an etcd host. It uses that host's etcd, and the other settings of a control plane host.</summary>
+    public static void RunApiServerLike(this LabHost host, LabHost original)
+    {
+        string files = original.Root(
+            "cd /etc/kubernetes; tar -cz --exclude '*etcd*' admin.conf pki -C manifests kube-apiserver.yaml | base64");
+        host.Root(
+            $"""
+            {Prepare}
+            cd /etc/kubernetes
+            echo '{files}' | base64 -d | tar -xz
+            sed -i 's#--etcd-servers=.*#--etcd-servers=https://{host.Address}:2379#; s/{original.Address}/{host.Address}/' kube-apiserver.yaml
+            mv kube-apiserver.yaml manifests/
+            until kubectl --kubeconfig admin.conf --server https://{host.Address}:6443 --tls-server-name kubernetes get --raw /readyz; do
+                sleep 1
+            done
+            """,
+            timeoutSec: 240);
+    }
+
     public static string Kubectl(this LabHost host, string arguments)
         => host.Root($"kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://{host.Address}:6443 {arguments}");
 

@@ -25,6 +25,9 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         runbook.RunUntil("the rollback is finished");
         RequireCluster(Members, kept: "original");
+
+        // Members that start together wait for each other in etcd's initial corruption check, which extends the outage by 14 seconds.
+        Assert.All(Members, host => Assert.Empty(host.Root("grep -hr 'failed hash kv request' /var/log/pods | grep -v refused || :")));
         Assert.NotEqual(stale, ApiServer.ReadyProcess(ControlPlane));
 
         runbook.RunToEnd();

@@ -27,6 +27,10 @@ internal sealed record Call(
     public string RestoreOptions => "-ClusterName \"$(T)\""
         + (Unreachable.Length == 0 ? "" : $" -LostMember {string.Join(", ", Unreachable.Select(member => member.Name))}");
 
+    /// <summary>Whether the topology that was saved with the snapshot has the current members.</summary>
+    public bool IsBackupCurrent => Path.ChangeExtension(Snapshot, "cluster/topology.yaml") is var saved && File.Exists(saved)
+        && TopologyFile.Read(saved).Members.SequenceEqual(Topology.Members);
+
     public bool AllTargets(Observation after, Func<HostFacts, bool> holds) => Targets.All(member => holds(after[member.Host]));
 
     public bool AllMembers(Observation after, Func<HostFacts, bool> holds) => Topology.Members.All(member => holds(after[member.Host]));

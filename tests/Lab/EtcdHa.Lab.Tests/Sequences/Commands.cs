@@ -79,7 +79,27 @@ internal static class Commands
         new("unschedule", 1, 2, _ => "T | Unregister-EtcdBackupSchedule", (c, after) => c.AllMembers(after, host => !host.HasBackupTimer)),
         new("restore-member", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} {c.RestoreOptions}", IsRestored),
         new("restore-snapshot", 1, 9, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' {c.RestoreOptions}",
-            (c, after) => IsRestored(c, after) && HasNoWritesAfterSnapshot(c, after)),
+            IsRestoredFromSnapshot),
+        new("rollback", 2, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Rollback {c.RestoreOptions}",
+            IsRestoredFromSnapshot),
+
+        // The test's hosts always return, so the operator must not declare a majority of them lost.
+        new("restore-single", 1, 10,
+            c => c.Unreachable.Length > c.Topology.Members.Count / 2 ? null
+                : $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
+            (c, after) => IsHealthyVoter(after, c.Member.Name) && after.MemberList.Count == 1),
+
+        // The command gets only the backup and the CA key. It cannot know about members that were added after the backup.
+        new("rebuild", 1, 12,
+            c => !c.IsBackupCurrent ? null
+                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Destination {Workstation.Rebuilt} "
+                    + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {c.RestoreOptions}",
+            IsRestoredFromSnapshot),
+        new("drill", 2, 12,
+            c => c.FreeHosts is not [var free, ..] || free == ControlPlane || !c.IsBackupCurrent ? null
+                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -ClusterName \"$(T)\" -CopyName drill -Destination ../drill{c.Number} "
+                    + $"-Address {c.Member.Name}={NewHost}",
+            (c, after) => c.Before.Serving.All(old => after.Serving.All(host => host.Data!.ClusterId == old.Data!.ClusterId))),
 
         new("client-files", 1, 2,
             c => c.Before[ControlPlane].IsReachable
@@ -118,9 +138,10 @@ internal static class Commands
     private static bool IsRestored(Call call, Observation after)
         => call.Topology.Members.Except(call.Unreachable).All(member => IsHealthyVoter(after, member.Name));
 
-    private static bool HasNoWritesAfterSnapshot(Call call, Observation after)
+    private static bool IsRestoredFromSnapshot(Call call, Observation after)
     {
         long revision = Observer.RevisionOfSnapshot(call.Snapshot);
-        return after.Serving.All(host => !call.Before.Acknowledged.Any(w => w.Revision > revision && host.Data!.Keys.ContainsKey(w.Key)));
+        return IsRestored(call, after)
+            && after.Serving.All(host => !call.Before.Acknowledged.Any(w => w.Revision > revision && host.Data!.Keys.ContainsKey(w.Key)));
     }
 }

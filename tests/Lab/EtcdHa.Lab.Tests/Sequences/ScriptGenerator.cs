@@ -56,7 +56,8 @@ internal static class ScriptGenerator
             One(Gen.Constant(fault)),
             OneOrTwo(Operate(Gen.Frequency(
                 (4, On(victims, (6, "install"), (1, "static-pod"), (1, "start"), (1, "repair"))),
-                (4, On(order[^1..], (3, "restore-member"), (3, Step.Advice), (1, "restore-snapshot"), (1, "restart"))),
+                (4, On(order[^1..], (3, "restore-member"), (3, Step.Advice), (1, "restore-snapshot"), (1, "restart"),
+                    (1, "restore-single"), (1, "rebuild"))),
                 (1, AnyCommand(order))))),
             Sometimes(85, One(Gen.Constant(new Step(Step.Recover)))))
         select episode;
@@ -64,7 +65,8 @@ internal static class ScriptGenerator
     // A restore is the only command that stops every member and replaces its data, so an interruption is most dangerous there.
     private static Gen<Step[]> RestoreIsKilled(int[] victims, int[] survivor) => Concat(
         One(On(victims, (3, "wipe"), (1, "reinstall"))),
-        One(On(survivor, (3, "restore-member"), (1, "restore-snapshot")).SelectMany(KillOf, (step, kill) => step with { Kill = kill })),
+        One(On(survivor, (3, "restore-member"), (1, "restore-snapshot"), (1, "restore-single"), (1, "rebuild"))
+            .SelectMany(KillOf, (step, kill) => step with { Kill = kill })),
         Sometimes(30, Operate(Gen.Frequency((1, Gen.Constant(new Step(Step.Again))), (1, On(victims, (1, "install"), (1, "start")))))),
         One(Gen.Constant(new Step(Step.Recover))));
 

@@ -14,7 +14,7 @@ public sealed partial class ScriptTests
         var seen = new Observation(new Dictionary<LabHost, HostFacts> { [host] = new(host) { IsReachable = true } }, [], []);
         var call = new Call(new("any"), 1, new([new("member", host)], null, false), seen, [host, host], "backups", "snapshot.db");
 
-        Assert.Empty(HostChangingCommands.Names().Except(Commands.All.SelectMany(c => Cmdlet().Matches(c.Text(call)!)).Select(m => m.Value)));
+        Assert.Empty(HostChangingCommands.Names().Except(Commands.All.SelectMany(c => Cmdlet().Matches(c.Text(call) ?? "")).Select(m => m.Value)));
     }
 
     [Fact]

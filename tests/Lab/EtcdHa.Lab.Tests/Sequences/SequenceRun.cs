@@ -85,6 +85,12 @@ internal sealed partial class SequenceRun : IDisposable
     [GeneratedRegex(@"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
     private static partial Regex RestoreSource();
 
+    [GeneratedRegex("Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]
+    private static partial Regex StopsAllMembers();
+
+    [GeneratedRegex(@"-CopyName .*=(?<address>[\d.]+)", RegexOptions.None, 1000)]
+    private static partial Regex CopyHost();
+
     private bool IsHealthy(Observation now) => now.Problem(_workstation.Topology) is null;
 
     // Every observation is checked against the rules that must hold at all times.
@@ -243,7 +249,7 @@ internal sealed partial class SequenceRun : IDisposable
         _workstation.SaveVersion();
         Observe();
         ViolationException.ThrowIf(result.ErrorIds.Any(id => !Enum.TryParse<EtcdError>(id, out _)), "typed errors", $"{text}: {result}");
-        if (before.HasQuorum && !text.Contains("Uninstall-EtcdCluster", StringComparison.Ordinal))
+        if (before.HasQuorum && !StopsAllMembers().IsMatch(text))
         {
             RequireQuorumKept(before, outages, text);
         }
@@ -273,7 +279,9 @@ internal sealed partial class SequenceRun : IDisposable
         _transcript.Add("PS> " + (_previousCommand = text));
         CommandResult result = _workstation.Run(text, step.Kill, hasShortTimeouts: step.Name != Step.Recover);
         _transcript.AddRange(result.Lines);
-        if (source.Success && !result.IsRefused)
+        _workstation.AdoptRebuiltFiles();
+        Match copy = CopyHost().Match(text);
+        if (source.Success && !copy.Success && !result.IsRefused)
         {
             _data.RestoreStarted(
                 survivor is null ? Observer.RevisionOfSnapshot(source.Groups["snapshot"].Value) : _data.RevisionHeldBy(survivor.Host), before);
@@ -282,7 +290,21 @@ internal sealed partial class SequenceRun : IDisposable
         // The locks of a killed command expire after 40 seconds. The test removes them instead of waiting.
         Parallel.ForEach(result.IsKilled ? _faults.UsableHosts : [], host => host.Root(
             "[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock", timeoutSec: 180));
+        if (copy.Success)
+        {
+            EndDrill(TopologyFile.HostAt(copy.Groups["address"].Value), result);
+        }
+
         return result;
+    }
+
+    // The copy must have the data of the backup. Its host is then reinstalled, so that the observer sees only the original.
+    private void EndDrill(LabHost host, CommandResult result)
+    {
+        string key = _clients.Acknowledged[0].Key;
+        ViolationException.ThrowIf(
+            result.IsSuccess && host.Ctl($"ctl get {key} --keys-only") != key, "e", $"the copy on {host} lacks the key {key}");
+        _faults.Reinstall(host);
     }
 
     // Rule c: the quorum exists after the command, and a majority of the voters was running at every moment during the command.

@@ -7,6 +7,9 @@ namespace EtcdHa.Lab.Tests.Sequences;
 /// <summary>The operator's folder, a copy of each of its earlier versions, and the backups that all operators share.</summary>
 internal sealed partial class Workstation : IDisposable
 {
+    /// <summary>The folder in which a rebuild creates its files, as on a new workstation.</summary>
+    public const string Rebuilt = "../rebuilt";
+
     // A timeout is a legal outcome of a step. Advised commands run with the default timeouts instead.
     private const string ShortTimeouts = "'*-Etcd*:HealthTimeout' = 20; '*-Etcd*:CatchUpTimeout' = 20";
 
@@ -51,6 +54,23 @@ internal sealed partial class Workstation : IDisposable
         File.WriteAllText(
             Folder.TopologyFile, Regex.Replace(File.ReadAllText(Folder.TopologyFile), $@"\b{Regex.Escape(from.Address)}\b", to.Address));
         SaveVersion();
+    }
+
+    /// <summary>If a rebuild has created a topology and a CA, they replace the operator's files.</summary>
+    public void AdoptRebuiltFiles()
+    {
+        string rebuilt = Path.GetFullPath(Rebuilt, Folder.Path);
+        if (File.Exists(rebuilt + "/etcd.yaml") && File.Exists(rebuilt + "/etcd-staging/pki/etcd/ca.key"))
+        {
+            Directory.Delete(Folder.Staging, recursive: true);
+            Directory.Move(rebuilt + "/etcd-staging", Folder.Staging);
+            File.Move(rebuilt + "/etcd.yaml", Folder.TopologyFile, overwrite: true);
+        }
+
+        if (Directory.Exists(rebuilt))
+        {
+            Directory.Delete(rebuilt, recursive: true);
+        }
     }
 
     /// <summary>Runs a command from an earlier version of the folder. If the command records a change there, that version becomes the
