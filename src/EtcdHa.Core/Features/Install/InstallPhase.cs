@@ -141,13 +141,10 @@ internal static class InstallPhase
         IReadOnlyList<EtcdHostCheck> rows = await CheckAsync();
 
         // A command that was killed during these checks leaves its listeners on etcd's ports. They must not block the resumed command.
-        if (rows.Where(TemporaryListener.MayHaveCaused).Select(r => r.Member).Distinct().ToArray() is [_, ..] blocked)
-        {
-            HostQuery stop = new(TemporaryListener.StopScript(TemporaryListener.MarkerPrefix));
-            await context.OnHostsAsync(blocked, (_, session, token) => session.QueryAsync([stop], token), cancellationToken);
-            rows = await CheckAsync();
-        }
-
+        bool[] stopped = await Task.WhenAll(rows.Where(r => r is { Check: EtcdHostCheckKind.Port, Severity: EtcdCheckSeverity.Error })
+            .Select(async row => row.Value is { } process && await (await context.Hosts.OpenAsync(row.Member, cancellationToken))
+                .QueryAsync(TemporaryListener.StopLeftover((int)process), cancellationToken)));
+        rows = stopped.Contains(true) ? await CheckAsync() : rows;
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
         // Do not report a stopped kubelet on a host where etcd is not installed yet. An interrupted installation may have configured the

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
@@ -76,9 +77,13 @@ internal static class TemporaryListener
 
         """;
 
-    /// <summary>Checks whether a failed check may have been caused by the listener of a command that was killed.</summary>
-    public static bool MayHaveCaused(EtcdHostCheck row) => row is { Check: EtcdHostCheckKind.Port, Severity: EtcdCheckSeverity.Error }
-        && row.Finding.Contains("in use by systemd-", StringComparison.Ordinal);
+    /// <summary>
+    /// Returns a query that stops the listeners of earlier commands if the given process is one of them. The result says whether it was.
+    /// </summary>
+    public static HostQuery<bool> StopLeftover(int processId) => new(
+        HostProcesses.MarkedFunction([MarkerPrefix])
+            + string.Create(CultureInfo.InvariantCulture, $"marked | grep -qx {processId} || exit 0\n") + StopScript(MarkerPrefix),
+        answer => answer.Value("listener-was") is not null);
 
     public static int[] Ports(PreflightSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];
