@@ -18,9 +18,9 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     /// <summary>Whether to stop before the point of no return.</summary>
     public bool KeepsOldMembers { get; init; }
 
-    // The command that the hosts record. The comment shows that the text alone is not enough to repeat the command.
-    private string Command => $"Move-EtcdCluster -NewMember {string.Join(", ", Topologies.New.Select(m => $"'{m.Name}={m.Address}'"))}"
-        + (KnownClients.Count == 0 && Topologies.New.All(m => m == new EtcdMember(m.Name, m.Address)) ? "" : " # with more settings");
+    private MigrationRecord Record => new(
+        [.. Topologies.New.Select(MigrationRecord.TextOf)], KeepsOldMembers,
+        HasMoreSettings: KnownClients.Count > 0 || Topologies.New.Any(m => m != new EtcdMember(m.Name, m.Address)));
 
     protected override ProcedurePlan Plan(MigrationState state)
     {
@@ -36,7 +36,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             {
                 Pending = [.. Change.OnWorkstation("set controlPlane"), .. Change.On(Topologies.Combined.Members, "record the migration")],
                 Apply = token => RecordAsync(state, token),
-            }.When(unlisted.Length > 0 || !Topologies.Combined.Members.All(m => state.Records.GetValueOrDefault(m) == Command)),
+            }.When(unlisted.Length > 0 || !Topologies.Combined.Members.All(m => IsCurrent(state.Records.GetValueOrDefault(m)))),
             .. JoinAll(state),
             new("verify-new-members", "Verify the health and the data of the new members")
             {
@@ -60,6 +60,13 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
         TopologyRules.Validate(Topologies.Destination).Warnings.Except(TopologyRules.Validate(Context.Topology).Warnings).ToList()
             .ForEach(Context.Events.Warning);
+        if (Topologies.NotInherited.ToArray() is [_, ..] flags)
+        {
+            Context.Events.Warning(
+                $"The new members do not get these etcd flags, because they are set for single members: {string.Join(", ", flags)}. "
+                + "If the new members need them, add them to the top-level extraArgs in the topology.");
+        }
+
         if (state.Cluster.Members.FirstOrDefault(m => EtcdImage.MinorOf(m.Health?.Version) < 4) is { } tooOld)
         {
             throw new EtcdClusterException(EtcdError.LearnersUnsupported, tooOld.Name, tooOld.Health!.Version) { Subject = tooOld };
@@ -84,6 +91,9 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
 
         return state with { WithOldData = withOldData };
     }
+
+    // The run that finishes a paused migration keeps the record of the run that had -KeepOldMembers.
+    private bool IsCurrent(string? recorded) => recorded == $"{Record}" || recorded == $"{Record with { KeepsOldMembers = true }}";
 
     private Phase Pause => new("pause", "Stop before the old members are removed")
     {
@@ -162,7 +172,6 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         ];
     }
 
-    // An old member in -NewMember would look like a member that an interrupted migration has already added.
     private async Task RequireOwnHostAsync(MigrationState state, EtcdMember member, CancellationToken cancellationToken)
     {
         HostEtcd host = await Combined.NewQuorumGuard().ObserveHostAsync(member, cancellationToken);
@@ -192,7 +201,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             Topology, Context.StagingPath, copy => state.ControlPlane.Count == 0 ? copy : copy with { ControlPlane = state.ControlPlane },
             Context.Events.Warning);
         await Task.WhenAll(state.OldHosts.Select(host => host.SaveUnitAsync(cancellationToken)));
-        await OperationRecord.BeginAsync(Context.Hosts, OperationKind.Migration, Command, cancellationToken);
+        await OperationRecord.BeginAsync(Context.Hosts, OperationKind.Migration, Record.ToString(), cancellationToken);
     }
 
     private async Task UpdateTopologyAsync(MigrationState state, CancellationToken cancellationToken)

@@ -14,9 +14,12 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
 {
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
+    private readonly bool _isUndo;
+
     protected MigrationProcedureBase(ClusterContext context, IReadOnlyList<EtcdMember> newMembers, bool isUndo)
         : base(context)
     {
+        _isUndo = isUndo;
         Topologies = MigrationTopologies.Of(context.Topology, newMembers);
         ControlPlane = new(context, Topologies, isUndo);
         Combined = context.With(Topologies.Combined);
@@ -46,11 +49,10 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
             .Where(target => Context.Topology.FindControlPlaneHost(target) is null)).ControlPlaneHosts();
         IReadOnlyList<string>[] records = await Task.WhenAll(Topologies.Combined.Members.Select(
             member => OperationRecord.FindAsync(Context.Hosts, [member], OperationKind.Migration, cancellationToken)));
-        MigrationState state = await CheckAsync(
-            new(
-                Topologies, cluster, old, controlPlane,
-                Topologies.Combined.Members.Zip(records).Where(r => r.Second.Count > 0).ToDictionary(r => r.First, r => r.Second[0])),
-            cancellationToken);
+        MigrationState state = new(
+            Topologies, cluster, old, controlPlane,
+            Topologies.Combined.Members.Zip(records).Where(r => r.Second.Count > 0).ToDictionary(r => r.First, r => r.Second[0]));
+        state = state.Conflict(_isUndo) is { } conflict ? throw conflict : await CheckAsync(state, cancellationToken);
         IEnumerable<EtcdSshTarget?> skipped =
             Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(TargetOf(m)));
         await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.HostName) && !skipped.Contains(t)), cancellationToken);

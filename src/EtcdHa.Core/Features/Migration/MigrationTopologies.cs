@@ -10,6 +10,11 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
     /// <summary>The topology after the migration. The CA key stays in the staging folder.</summary>
     public EtcdTopology Destination => With(New) with { ManagedBy = EtcdManager.EtcdHa };
 
+    /// <summary>The flags that an old member has and a new member lacks, other than URLs and paths.</summary>
+    public IEnumerable<string> NotInherited => Old.SelectMany(m => m.ExtraArgs)
+        .Where(a => !a.Value.Contains('/', StringComparison.Ordinal) && New.Any(m => m.ExtraValue(Combined, a.Name) is null))
+        .Select(a => a.Name).Distinct();
+
     /// <summary>Combines the topology of a read-only cluster with its new members. They inherit the settings that fit any host.</summary>
     /// <param name="source">The topology. It may already list new members if it was refreshed during the migration.</param>
     /// <exception cref="EtcdTopologyException">A new member is invalid, or has the name or the address of an old member.</exception>

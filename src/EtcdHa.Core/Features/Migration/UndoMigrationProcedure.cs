@@ -64,19 +64,9 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
     }
 
     protected override Task<MigrationState> CheckAsync(MigrationState state, CancellationToken cancellationToken)
-    {
-        if (Topologies.Old.FirstOrDefault(member => !state.IsListed(member)) is { } removed)
-        {
-            throw new EtcdClusterException(EtcdError.MigrationNotUndoable, Context.Topology, removed) { Subject = removed };
-        }
-
-        // Without this check, an old member in -NewMember would be removed.
-        return Topologies.New.Where(state.IsListed).FirstOrDefault(member => !state.Records.Values.Any(
-            command => command.Contains($"'{member.Name}={member.Address}'", StringComparison.Ordinal))) is { } foreign
-            ? throw MigrationErrors.Refused(
-                Context.Topology, $"no unfinished migration has added the member {foreign}", "Specify the same -NewMember as before.")
+        => Topologies.Old.FirstOrDefault(member => !state.IsListed(member)) is { } removed
+            ? throw new EtcdClusterException(EtcdError.MigrationNotUndoable, Context.Topology, removed) { Subject = removed }
             : Task.FromResult(state);
-    }
 
     private bool IsOld(EtcdMember member) => Topologies.Old.Any(old => old.Name == member.Name);
 }

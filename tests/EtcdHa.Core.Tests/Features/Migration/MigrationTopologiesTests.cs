@@ -34,6 +34,41 @@ public sealed class MigrationTopologiesTests
     public void A_topology_that_was_refreshed_during_the_migration_has_the_same_old_members()
         => Assert.Equal(Stacked.Members, MigrationTopologies.Of(Stacked with { Members = [.. Stacked.Members, Added[0]] }, Added).Old);
 
+    [Fact]
+    public void A_flag_that_only_some_old_members_have_is_named()
+    {
+        EtcdMember first = Stacked.Members[0] with { ExtraArgs = [new("max-wals=7"), new("listen-metrics-urls=http://10.0.0.1:2381")] };
+
+        Assert.Equal(["max-wals"], MigrationTopologies.Of(Stacked with { Members = [first, Stacked.Members[1]] }, Added).NotInherited);
+    }
+
+    // The hosts have recorded a migration to new0, new1 and new2. The topology was refreshed when new0 and new1 had joined.
+    [Theory]
+    [InlineData("new0 new1 new2", true, true)]
+    [InlineData("new2 new1 new0", true, true)]
+    [InlineData("new0 new1 new3", true, false)]
+    [InlineData("new0 new1", true, false)]
+    [InlineData("new0 new2", false, false)]
+    [InlineData("new0 new1 cp1", false, false)]
+    [InlineData("new0 new1 new2 new3", false, false)]
+    [InlineData("cp0 cp1", false, false)]
+    public void The_new_members_must_be_those_of_the_recorded_migration(string names, bool mayResume, bool mayUndo)
+    {
+        EtcdMember[] all = [.. Stacked.Members, .. Added, new("new2=10.0.1.3"), new("new3=10.0.1.4")];
+        var topologies = MigrationTopologies.Of(Stacked with { Members = all[..4] }, names.Split(' ').Select(name => all.Single(m => m.Name == name)));
+        var cluster = new EtcdQuorum
+        {
+            Topology = topologies.Combined,
+            IsMemberListKnown = true,
+            Members = [.. all[..4].Select(m => new EtcdQuorumMember { Name = m.Name, ServingState = EtcdServingState.Serving, PeerUrls = [m.PeerUrl(Stacked)] })],
+        };
+        const string Record = "Move-EtcdCluster -NewMember 'new0=10.0.1.1', 'new1=10.0.1.2', 'new2=10.0.1.3' -KeepOldMembers";
+        MigrationState state = new(topologies, cluster, [], [], topologies.Combined.Members.ToDictionary(m => m, _ => Record));
+
+        Assert.Equal((mayResume, mayUndo), (state.Conflict(isUndo: false) is null, state.Conflict(isUndo: true) is null));
+        Assert.Equal(EtcdError.MigrationRefused, (state with { Records = new Dictionary<EtcdMember, string>() }).Conflict(isUndo: false)?.Id);
+    }
+
     [Theory]
     [InlineData("cp0=10.0.1.1")]
     [InlineData("new0=10.0.0.1")]
