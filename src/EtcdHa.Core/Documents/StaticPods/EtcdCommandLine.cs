@@ -21,6 +21,8 @@ internal sealed class EtcdCommandLine
     /// </summary>
     public string? this[string name] => _settings.GetValueOrDefault(name);
 
+    public IEnumerable<EtcdNameValue> All => _settings.Select(setting => new EtcdNameValue(setting.Key, setting.Value));
+
     /// <summary>Whether these settings turn on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => IsOn(this[ForceNewCluster]);
 

@@ -76,9 +76,11 @@ internal sealed partial class ClusterImporter(
         bool hasVersion = ManifestDifference.ImageOf(first.Files.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
         EtcdEndpointHealth? health =
             isAnswering && !(hasOwnData && hasVersion) ? await CheckAsync(hosts, seed, first.Files, cancellationToken) : null;
+        string serviceImage = ServiceImage(found, health?.Version);
+        ObservedSettings settings = Settings(kubernetesVersion, [.. found.Select(host => host.Files)], first.Certificates);
         ValidatedTopology read = ManifestImport.Read(
-            [.. found.Select(host => Member(entries.First(e => e.Name == host.Name), host, health?.Version))],
-            Settings(kubernetesVersion, [.. found.Select(host => host.Files)], first.Certificates) with
+            [.. found.Select(host => Member(entries.First(e => e.Name == host.Name), host, serviceImage))],
+            settings with
             {
                 EtcdVersion = health?.Version,
                 ManagedBy = other?.Files.ManagedBy ?? EtcdManager.EtcdHa,
@@ -111,7 +113,7 @@ internal sealed partial class ClusterImporter(
             : topology with { Unmanaged = await UnmanagedAsync(hosts, topology, found, cancellationToken) };
         return new(
             topology, new(ca, found.ToDictionary(host => host.Name, host => host.Certificates)),
-            [.. WarningsAbout(topology, found, other), .. warnings, .. read.Warnings], caKeys);
+            [.. WarningsAbout(topology, found, other), .. Assumptions(topology, found, settings), .. warnings, .. read.Warnings], caKeys);
     }
 
     /// <summary>Reads the CA key from the first host that has it. The caller must zero the returned bytes.</summary>
@@ -316,6 +318,34 @@ internal sealed partial class ClusterImporter(
         }
     }
 
+    // A service has no image. During its migration, the new members already have the image that the topology must keep.
+    private static string ServiceImage(FoundHost[] found, string? etcdVersion)
+        => found.Select(host => ManifestDifference.ImageOf(host.Files.Manifest)).FirstOrDefault(image => image is not null)
+            ?? EtcdImage.For(new()
+            {
+                Members = [],
+                KubernetesVersion = KubernetesReleases.NewestVersion,
+                ImageTag = etcdVersion is null ? null : $"{etcdVersion}-0",
+            });
+
+    private static IEnumerable<string> Assumptions(EtcdTopology topology, FoundHost[] found, ObservedSettings settings)
+    {
+        string version = topology.KubernetesVersion;
+        if (settings.KubernetesVersion is null && version != settings.ConfiguredVersion && version != settings.KubeletVersion)
+        {
+            yield return $"The Kubernetes version {version} is a guess that is based on the etcd version and flags. If it is wrong, import "
+                + "the cluster again with -KubernetesVersion.";
+        }
+
+        foreach (IGrouping<string, FoundHost> same in found.Where(host => host.Files.Service is not null)
+            .GroupBy(host => string.Join(", ", host.Files.Service!.For(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
+        {
+            yield return $"These etcd settings of {string.Join(", ", same.Select(host => host.Name))} were not imported, because they "
+                + $"may not work in a static pod on another host: {same.Key}. If the new members of a migration need them, add them to "
+                + "extraArgs in the topology.";
+        }
+    }
+
     private static bool TrustsSeveral(IReadOnlyDictionary<string, string> certificates)
         => Pem.Certificates(certificates.GetValueOrDefault(KubeadmCertificates.CaName, "")).Count > 1;
 
@@ -390,9 +420,9 @@ internal sealed partial class ClusterImporter(
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
-    private static ObservedMember Member(EtcdClusterMember entry, FoundHost host, string? etcdVersion) => new(
+    private static ObservedMember Member(EtcdClusterMember entry, FoundHost host, string serviceImage) => new(
         $"{host.Files.HostName}:{(host.Files.Manifest.Length > 0 ? MemberSteps.ManifestPath : "etcd")}", entry.Name, entry.PeerUrls,
-        entry.ClientUrls, host.Files.ManifestOrEquivalent(etcdVersion))
+        entry.ClientUrls, host.Files.ManifestOrEquivalent(serviceImage))
     {
         Settings = host.Files.Settings,
         ServerCertSans = NamesIn(host.Certificates, KubeadmCertificates.ServerName),

@@ -7,7 +7,6 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Spec.Yaml;
 using EtcdHa.Core.Transport.Shell;
@@ -77,6 +76,9 @@ internal sealed record ObservedHost(
     /// <summary>What shows that another tool manages etcd, such as the name of its systemd unit; null if none does.</summary>
     public string? Evidence { get; init; }
 
+    /// <summary>All settings of an etcd that runs as a service; null for a static pod.</summary>
+    public ServiceSettings? Service { get; init; }
+
     /// <summary>The URLs at which the member may be reachable: those that it advertises, and then those that it listens on.</summary>
     /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>: etcd has no https client URL.</exception>
     public IReadOnlyList<MemberUrl> ClientUrls
@@ -104,7 +106,8 @@ internal sealed record ObservedHost(
         HostQuery<IReadOnlyDictionary<string, string>> texts =
             MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
         HostAnswer answer = await session.QueryAsync(
-            [processes, texts, HostEtcd.ManifestQuery, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
+            [processes, texts, HostEtcd.ManifestQuery, KubeletFacts.Query, OperationRecord.Query, new HostQuery(Script)],
+            cancellationToken);
         IReadOnlyList<EtcdProcess> running = answer.Of(processes);
         if ((answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery)) is not { } manifest)
         {
@@ -118,6 +121,12 @@ internal sealed record ObservedHost(
         EtcdProcess? own = running.OrderBy(p => p.Settings["name"] != pod?.Settings([])["name"]).FirstOrDefault();
         EtcdCommandLine settings = (pod is null ? own?.Settings : own?.Settings.OnHost(pod.Volumes) ?? pod.Settings([]))
             ?? throw NotRunning(session);
+
+        // A migration points the API server at the new members, but the old member beside it is still stacked.
+        bool isOldMember = answer.Value("etcd-servers") is not null
+            && MigrationRecord.Parse(answer.Of(OperationRecord.Query).GetValueOrDefault(OperationKind.Migration)) is { } migration
+            && migration.NewMembers.All(member => new EtcdMember(member).Name != settings["name"]);
+        evidence ??= isOldMember ? "its migration is unfinished" : null;
         return new(
             session.HostName, manifest, settings,
             answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
@@ -131,26 +140,17 @@ internal sealed record ObservedHost(
     }
 
     /// <summary>Returns the host's manifest. For a service, returns a manifest that would run etcd with the same settings.</summary>
-    /// <param name="etcdVersion">The version that etcd reports, or null if it does not answer.</param>
-    public string ManifestOrEquivalent(string? etcdVersion)
+    /// <param name="image">The image that stands for the etcd program of a service.</param>
+    public string ManifestOrEquivalent(string image)
     {
-        if (ManagedBy != EtcdManager.Systemd)
+        if (Service is null)
         {
             return Manifest;
         }
 
-        string[] flags =
-        [
-            .. BootstrapFlags.Names, .. EtcdUrls.Flags, .. CertificatePaths.Flags.Values, "peer-trusted-ca-file", "name", "data-dir",
-            WalVolume.Flag, EtcdQuota.Flag,
-        ];
-        string image = EtcdImage.For(Unknown with
-        {
-            KubernetesVersion = KubernetesReleases.NewestVersion,
-            ImageTag = etcdVersion is null ? null : $"{etcdVersion}-0",
-        });
-        string command = string.Join(
-            ", ", flags.Where(flag => Settings[flag] is not null).Select(flag => YamlText.Quoted($"--{flag}={Settings[flag]}")));
+        IEnumerable<EtcdNameValue> flags = ServiceSettings.MemberFlags.Where(flag => Settings[flag] is not null)
+            .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Concat(Service.For(image).Portable);
+        string command = string.Join(", ", flags.Select(flag => YamlText.Quoted($"--{flag.Name}={flag.Value}")));
         return $$"""
             spec:
               containers:
@@ -196,6 +196,7 @@ internal sealed record ObservedHost(
         return running is not [{ } etcd, ..] ? throw NotRunning(session) : new(session.HostName, "", etcd.Settings, null, null)
         {
             ManagedBy = EtcdManager.Systemd,
+            Service = await session.QueryAsync(ServiceSettings.Query(etcd), cancellationToken),
             Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
                 : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
             ForcesNewCluster = etcd.Settings.ForcesNewCluster,

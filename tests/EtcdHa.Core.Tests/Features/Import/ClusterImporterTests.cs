@@ -2,6 +2,8 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Engine;
@@ -91,6 +93,76 @@ public sealed class ClusterImporterTests
         Assert.Equal(EtcdManager.EtcdHa, await ManagerAsync());
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
         Assert.Equal(EtcdManager.Systemd, await ManagerAsync());
+    }
+
+    [Fact]
+    public async Task The_settings_of_a_service_are_imported_or_named_in_a_warning()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        cluster.StartEtcd("infra0", [.. Flags(cluster, "infra0"), "--max-request-bytes", "10485760", "--client-crl-file=/etc/etcd/crl.pem"]);
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Contains(new("max-request-bytes", "10485760"), found.Topology.ExtraArgs);
+        Assert.Contains(found.Warnings, warning => warning.Contains("client-crl-file", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_settings_in_the_configuration_file_of_a_service_are_imported()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        cluster.Host.Write("/etc/etcd.yml", $"""
+            name: infra0
+            data-dir: {cluster.Topology.DataDirectory}
+            listen-client-urls: https://10.0.0.6:2379
+            client-transport-security:
+              cert-file: /etc/kubernetes/pki/etcd/server.crt
+              key-file: /etc/kubernetes/pki/etcd/server.key
+              trusted-ca-file: /etc/kubernetes/pki/etcd/ca.crt
+            max-request-bytes: 10485760 # for large objects
+            discovery-password: hunter2
+
+            """);
+        cluster.StartEtcd("infra0", "--config-file", "/etc/etcd.yml", "--max-wals=7");
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Equal([new("max-request-bytes", "10485760")], found.Topology.ExtraArgs.Where(a => a.Name.StartsWith("max-", StringComparison.Ordinal)));
+        Assert.Contains(found.Warnings, warning => warning.Contains(": discovery-password.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_guessed_Kubernetes_version_causes_a_warning()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        async Task<bool> WarnsAsync() => (await ImportAsync(cluster))!.Warnings.Any(w => w.Contains("-KubernetesVersion", StringComparison.Ordinal));
+
+        Assert.False(await WarnsAsync());
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        Assert.True(await WarnsAsync());
+    }
+
+    [Fact]
+    public async Task During_the_migration_of_a_service_the_image_is_that_of_the_new_members()
+    {
+        await using TestCluster cluster = await BuiltAsync(2, t => t with { KubernetesVersion = "v1.33.1", ImageTag = "3.5.16-0" });
+        File.Delete(cluster["infra0"][MemberSteps.ManifestPath]);
+
+        ImportedCluster? found = await ImportAsync(cluster, list: new([.. Listed(cluster).Reverse()]));
+
+        Assert.Equal("3.5.16-0", EtcdImage.TagOf(found!.Topology));
+    }
+
+    [Fact]
+    public async Task Stacked_etcd_stays_read_only_after_a_migration_has_switched_its_API_server()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        cluster.Host.Write(ApiServer, "    - --etcd-servers=https://10.0.1.1:2379\n");
+        cluster.Host.Write(OperationRecord.Folder + "/Migration", "Move-EtcdCluster -NewMember 'new0=10.0.1.1'\n");
+
+        Assert.Equal(EtcdManager.Kubeadm, (await ImportAsync(cluster))?.Topology.ManagedBy);
     }
 
     [Fact]

@@ -1,0 +1,105 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Spec.Yaml;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>All settings of an etcd that runs as a service, under the names of etcd's flags.</summary>
+internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
+{
+    /// <summary>The flags that the import reads from the process itself, because they identify the member and its files.</summary>
+    public static readonly string[] MemberFlags =
+    [
+        .. BootstrapFlags.Names, .. EtcdUrls.Flags, .. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "name", "data-dir",
+        WalVolume.Flag, EtcdQuota.Flag,
+    ];
+
+    // Every generated manifest has these settings.
+    private static readonly EtcdNameValue[] Implied =
+        [new("client-cert-auth", "true"), new("peer-client-cert-auth", "true"), new(EtcdFlags.ListenMetricsUrls, "http://127.0.0.1:2381")];
+
+    // Flags with these words refer to the bootstrap, or to the certificates or the log files of the old hosts.
+    private static readonly string[] HostSpecific = ["discovery", "proxy", "-allowed-", "log-rotation", "-file"];
+
+    public static HostQuery<ServiceSettings> Query(EtcdProcess process) => new(
+        string.Create(CultureInfo.InvariantCulture, $$"""
+            process=/proc/{{process.Id}}
+            # Passwords and tokens never leave the host.
+            encoded() { sed -E 's/((password|secret|discovery.token)[a-z_"-]*(=|: )).*/\1hidden/I' | base64 -w0; }
+            words() { { tr '\000\n' '\n ' < "$process/$1"; } 2>/dev/null || :; }
+            printf 'service-variables|%s\n' "$(words environ | sed -n '/^ETCD_/p' | encoded)"
+            file=$({ words cmdline; words environ; } |
+                sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{' -e n -e p -e '}' -e 's/^ETCD_CONFIG_FILE=//p' | head -n 1)
+            case $file in '') ;; /*) file=$process/root$file ;; *) file=$process/cwd/$file ;; esac
+            [ -z "$file" ] || printf 'service-config|%s\n' "$({ cat "$file" 2>/dev/null || :; } | encoded)"
+
+            """).ReplaceLineEndings("\n"),
+        answer => Read(
+            process.Arguments, (Decode(answer.Value("service-variables")) ?? "").Split('\n'), Decode(answer.Value("service-config"))));
+
+    /// <param name="config">The text of etcd's configuration file; null if there is none. With a file, etcd ignores the rest.</param>
+    public static ServiceSettings Read(IEnumerable<string> arguments, IEnumerable<string> environment, string? config)
+    {
+        IEnumerable<EtcdNameValue> all = config is not null ? OfConfig(config) : EtcdCommandLine.Read(arguments, environment, []).All;
+        return new([.. all.Where(setting => setting.Value.Length > 0).OrderBy(setting => setting.Name, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Divides the settings other than <see cref="MemberFlags"/> by whether a static pod on another host can use them.</summary>
+    /// <param name="image">The image that the static pod runs.</param>
+    public (EtcdNameValue[] Portable, string[] LeftOut) For(string image)
+    {
+        var pod = new EtcdTopology
+        {
+            Members = [],
+            KubernetesVersion = KubernetesReleases.NewestVersion,
+            ImageTag = EtcdImage.Parse(image)?.Tag,
+        };
+        ILookup<bool, EtcdNameValue> settings = All.Except(Implied)
+            .Where(s => !MemberFlags.Contains(s.Name) && s.Name is not ("initial-advertise-peer-urls" or "force-new-cluster" or "version"))
+            .ToLookup(s => EtcdFlags.Find(s.Name) is { } versions && EtcdImage.VersionIn(image) is { } etcd && versions.Includes(etcd)
+                && !ArgumentRules.IsOwned(s.Name) && !s.Value.Contains('/', StringComparison.Ordinal)
+                && !HostSpecific.Any(word => s.Name.Contains(word, StringComparison.Ordinal))
+                && (etcd.Minor < 6 || EtcdFlagConflicts.Find([s, .. VersionGate.DefaultArguments(pod)]) is null));
+        return ([.. settings[true]], [.. settings[false].Select(s => s.Name)]);
+    }
+
+    private static string? Decode(string? text)
+        => text is not null && Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null;
+
+    private static EtcdNameValue[] OfConfig(string text)
+    {
+        EtcdNameValue[] unreadable = [new(EtcdCommandLine.ConfigFile, "unreadable")];
+        try
+        {
+            return YamlTree.Parse(text) is YamlMap map ? [.. OfMap(map, "")] : unreadable;
+        }
+        catch (YamlTreeException)
+        {
+            return unreadable;
+        }
+    }
+
+    private static IEnumerable<EtcdNameValue> OfMap(YamlMap map, string prefix) => map.Entries.SelectMany(entry => entry.Value switch
+    {
+        YamlMap inner => OfMap(inner, entry.Key.Value switch
+        {
+            "client-transport-security" => "",
+            "peer-transport-security" => "peer-",
+            var other => $"{prefix}{other}.",
+        }),
+        YamlList list => [new(prefix + entry.Key.Value, string.Join(',', list.Items.OfType<YamlScalar>().Select(item => item.Value)))],
+        YamlScalar { IsPlain: true, Value: "null" or "~" } => [],
+        YamlScalar scalar => [new EtcdNameValue(prefix + entry.Key.Value, WithUnit(entry.Key.Value, scalar.Value))],
+        _ => [],
+    });
+
+    // The configuration file has durations as numbers of nanoseconds, but the flags need a unit. The two Raft timers are milliseconds.
+    private static string WithUnit(string name, string value)
+        => name is not ("heartbeat-interval" or "election-timeout") && value.Length > 0 && value.All(char.IsAsciiDigit)
+            && name.Split('-')[^1] is "interval" or "time" or "timeout" or "duration" ? value + "ns" : value;
+}

@@ -1,0 +1,56 @@
+using EtcdHa.Core.Features.Import;
+
+namespace EtcdHa.Core.Tests.Features.Import;
+
+public sealed class ServiceSettingsTests
+{
+    private const string Image = "registry.k8s.io/etcd:3.5.16-0";
+
+    [Fact]
+    public void Flags_override_variables_and_unusable_settings_are_named()
+    {
+        (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read(
+            ["etcd", "--name=a", "--max-wals", "7", "--peer-cert-allowed-cn=old", "--client-cert-auth"],
+            ["ETCD_MAX_WALS=8", "ETCD_MAX_REQUEST_BYTES=10485760", "ETCD_VERSION=3.5.16", "ETCD_LOG_OUTPUTS=/var/log/etcd", "ETCD_LOG_FORMAT=json"],
+            null).For(Image);
+
+        Assert.Equal([new("max-request-bytes=10485760"), new("max-wals=7")], portable);
+        Assert.Equal(["log-format", "log-outputs", "peer-cert-allowed-cn"], leftOut);
+    }
+
+    [Fact]
+    public void The_values_in_a_configuration_file_are_converted_to_the_syntax_of_flags()
+    {
+        const string Config = """
+            heartbeat-interval: 250
+            grpc-keepalive-min-time: 5000000000
+            cors:
+            cipher-suites:
+            - A
+            - B
+            peer-transport-security:
+              cert-file: /etc/etcd/peer.crt
+              client-cert-auth: false
+            """;
+
+        (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read([], [], Config).For(Image);
+
+        Assert.Equal([new("cipher-suites=A,B"), new("grpc-keepalive-min-time=5000000000ns"), new("heartbeat-interval=250")], portable);
+        Assert.Equal(["peer-client-cert-auth"], leftOut);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("{ broken")]
+    public void An_unreadable_configuration_file_is_named(string config)
+        => Assert.Equal(["config-file"], ServiceSettings.Read([], [], config).For(Image).LeftOut);
+
+    [Fact]
+    public void An_old_flag_name_that_conflicts_with_the_manifest_of_etcd_3_6_is_left_out()
+    {
+        var settings = ServiceSettings.Read(["--experimental-initial-corrupt-check=true"], [], null);
+
+        Assert.Single(settings.For(Image).Portable);
+        Assert.Single(settings.For("registry.k8s.io/etcd:3.6.8-0").LeftOut);
+    }
+}
