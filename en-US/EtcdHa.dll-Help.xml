@@ -26134,6 +26134,18 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>NewMember</maml:name>
+          <maml:description>
+            <maml:para>The new members of an unfinished Move-EtcdCluster, as name=address or objects from New-EtcdMember. Their hosts are unlocked too, although the topology does not list them yet.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdMember[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
@@ -26239,6 +26251,18 @@
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>NewMember</maml:name>
+        <maml:description>
+          <maml:para>The new members of an unfinished Move-EtcdCluster, as name=address or objects from New-EtcdMember. Their hosts are unlocked too, although the topology does not list them yet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdMember[]</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>

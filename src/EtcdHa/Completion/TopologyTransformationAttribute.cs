@@ -91,7 +91,12 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     {
         string file = engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path);
         ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
-        foreach (string warning in validated.Warnings)
+
+        // An attribute has no warning stream, and cannot see -WarningAction, so it checks the preference variable itself.
+        object? variable = engine.SessionState.PSVariable.GetValue("WarningPreference");
+        bool isSilent = LanguagePrimitives.TryConvertTo(variable, out ActionPreference preference)
+            && preference is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
+        foreach (string warning in isSilent ? [] : validated.Warnings)
         {
             engine.Host.UI.WriteWarningLine($"{file}: {warning}");
         }

@@ -27,6 +27,8 @@ internal sealed class RecordingHost : PSHost
 
     public IReadOnlyList<string> Lines => _ui.Lines;
 
+    public IReadOnlyList<string> Warnings => _ui.Warnings;
+
     /// <summary>What is typed when a secret is asked for; when it is empty there is nobody to ask.</summary>
     public Queue<string> Secrets => _ui.Secrets;
 
@@ -56,6 +58,8 @@ internal sealed class RecordingHost : PSHost
         public List<string> Questions { get; } = [];
 
         public List<string> Lines { get; } = [];
+
+        public List<string> Warnings { get; } = [];
 
         public Queue<string> Secrets { get; } = [];
 
@@ -122,8 +126,6 @@ internal sealed class RecordingHost : PSHost
         {
         }
 
-        public override void WriteWarningLine(string message)
-        {
-        }
+        public override void WriteWarningLine(string message) => Warnings.Add(message);
     }
 }

@@ -87,6 +87,9 @@ public abstract class MemberCommand : AsyncCmdlet
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({new StagingFolder(work.StagingPath).MemberFolder(work.Member)})";
 
+    /// <summary>Returns the members that the cmdlet also processes, although the topology does not list them.</summary>
+    private protected virtual IEnumerable<EtcdMember> UnlistedMembers(EtcdTopology topology) => [];
+
     /// <summary>Validates a topology before any prompt or change.</summary>
     private protected virtual void Check(EtcdTopology topology)
     {
@@ -120,7 +123,7 @@ public abstract class MemberCommand : AsyncCmdlet
         string staging = FilePaths.New(this, StagingPath ?? DefaultStagingOf(Topology));
         EtcdTopology topology = Resolve(Topology, staging);
         Check(topology);
-        foreach (EtcdMember member in Select(topology))
+        foreach (EtcdMember member in Select(topology).Concat(UnlistedMembers(topology)))
         {
             // The previous cmdlet in the pipeline may send several objects per member. Ask for confirmation only once per member.
             if (_seen.Add((topology, staging, IsPerTopology ? null : member)))

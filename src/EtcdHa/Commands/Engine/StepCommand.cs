@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
@@ -26,10 +27,12 @@ public abstract class StepCommand : ClusterCommand
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // Does nothing, because this class postpones the cluster safety checks to ConnectAsync, which runs after the user has confirmed the
-    // changes. The checks need SSH connections. Postponing them means that no host is contacted if -WhatIf is set or a required local file
-    // is missing.
-    private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
+    // Refuses only a read-only cluster. The other safety checks are postponed to ConnectAsync, which runs after the user has confirmed the
+    // changes. Those checks need SSH connections. Postponing them means that no host is contacted if -WhatIf is set or a required local
+    // file is missing.
+    private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => ChangeOf(cluster.Members) is { WorksOnReadOnlyCluster: false } && ReadOnlyRule.Refusal(cluster.Topology) is { } refusal
+            ? throw refusal : Task.CompletedTask;
 
     /// <summary>
     /// Opens the SSH connections to the members' hosts, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).

@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -22,7 +23,17 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdRunJournal))]
 public sealed class UnlockEtcdHostCommand : HostCommand
 {
+    /// <summary>
+    /// The new members of an unfinished Move-EtcdCluster, as name=address or objects from New-EtcdMember. Their hosts are unlocked too,
+    /// although the topology does not list them yet.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    public EtcdMember[]? NewMember { get; set; }
+
     private protected override string Activity => "Breaking locks";
+
+    private protected override IEnumerable<EtcdMember> UnlistedMembers(EtcdTopology topology)
+        => (NewMember ?? []).Select(TopologyRules.ValidateMember).ExceptBy(topology.Members.Select(m => m.Address), m => m.Address);
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Auxiliary, members) { WorksOnReadOnlyCluster = true };
