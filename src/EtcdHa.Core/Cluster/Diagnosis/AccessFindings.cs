@@ -38,6 +38,11 @@ internal static class AccessFindings
             HostLocked, ClusterDiagnosis.NextSteps(others).Any(step => step.Cmdlet.Length > 0) ? Warning : Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
             Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
-            new Proposal("Remove the locks.", "Unlock-EtcdHost")
-                .If(EtcdActionCondition.ProblemPersists, "If the command is no longer running and its locks remain"));
+            Unlock(advice.Facts).If(EtcdActionCondition.ProblemPersists, "If the command is no longer running and its locks remain"));
+
+    private static Proposal Unlock(StatusFacts facts)
+    {
+        Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost");
+        return facts.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;
+    }
 }

@@ -60,6 +60,9 @@ internal static class CertificateFindings
         let renew = advice.Commands.OnCluster("Renew the API servers' client certificate.", RenewCmdlet, ClusterOperation.RenewCertificates)
             .With("Name", KubeadmCertificates.ApiServerClientName)
         let copy = new Proposal("Copy the CA and the client certificate to the control plane hosts.", "Copy-EtcdClientFiles")
+        {
+            Request = new(ClusterOperation.ConfigureClients, []),
+        }
         select advice.Finding(
             id, problem.State is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions ? Warning : Critical, host.Host,
             $"the API server's {certificate.Path} is {problem.State}: {problem.Text}",

@@ -45,16 +45,20 @@ internal static class ClusterDiagnosis
         ];
         if (UnfinishedFindings.OfMigration(advice) is { } migration)
         {
-            // During a migration, the member list differs from the topology on purpose.
-            findings =
-                [migration, .. findings.Where(f => f.Id is not (EtcdFindingId.MemberNotInTopology or EtcdFindingId.MemberNotInCluster))];
+            // During a migration, the member list differs from the topology, and the old members are stopped, on purpose.
+            findings = facts.HasLeftOldMembers && migration.Actions.Count > 0 ? [migration] :
+            [
+                migration,
+                .. findings.Where(f => f.Id
+                    is not (EtcdFindingId.MemberNotInTopology or EtcdFindingId.MemberNotInCluster or EtcdFindingId.MemberStopped)),
+            ];
         }
 
         return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }
 
     public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
-        => QuorumFindings.IsLost(facts.Quorum) && findings.All(f => f.Id != EtcdFindingId.NotInstalled) ? EtcdClusterState.NoQuorum
+        => findings.Any(f => f.Id == EtcdFindingId.QuorumLost) ? EtcdClusterState.NoQuorum
             : !facts.HasQuorum ? EtcdClusterState.Unknown
             : findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical })
                 ? EtcdClusterState.AtRisk

@@ -21,6 +21,14 @@ internal static class LocalStateFindings
         {
             yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), advice.Commands.Refresh());
         }
+        else if (facts is { HasLeftOldMembers: true, Migration: null } && !cluster.Members.Any())
+        {
+            // A refresh cannot help, because no host in the topology knows the current members.
+            yield return advice.Finding(
+                LocalStateStale, Warning, null, "the topology may be out of date: its hosts have no etcd data, as after a migration",
+                Proposals.Manual("Run 'Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml' in a new folder.")
+                    .If(EtcdActionCondition.ChangedElsewhere, "If Move-EtcdCluster has moved the cluster to new hosts"));
+        }
         else if (facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
         {
             // After both a restore and a CA rotation, only the member names are left. Another cluster could have the same names.

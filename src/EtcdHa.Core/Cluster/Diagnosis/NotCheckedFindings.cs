@@ -57,6 +57,7 @@ internal static class NotCheckedFindings
 
     private static IEnumerable<string> Skipped(StatusFacts facts)
     {
+        bool isReadOnly = facts.Topology.ManagedBy != EtcdManager.EtcdHa;
         if (facts.AreHostsSkipped)
         {
             yield return $"{HostChecks}, because -SkipHostCheck was specified";
@@ -71,7 +72,7 @@ internal static class NotCheckedFindings
         if (facts.Topology.ControlPlaneHosts().Count == 0)
         {
             yield return "the API servers' client certificate was not checked, because the topology lists no control plane hosts. Add them "
-                + "with Copy-EtcdClientFiles";
+                + (isReadOnly ? "to controlPlane in the topology file" : "with Copy-EtcdClientFiles");
         }
         else if (facts.ControlPlane.Count == 0)
         {
@@ -81,8 +82,8 @@ internal static class NotCheckedFindings
         if (facts is { Schedule: null, Backups: null })
         {
             yield return facts.Topology.BackupSchedule is null
-                ? "the age of the newest backup was not checked, because there is no backup schedule. Run Register-EtcdBackupSchedule, "
-                    + "or specify -BackupPath"
+                ? "the age of the newest backup was not checked, because there is no backup schedule. "
+                    + (isReadOnly ? "Specify -BackupPath" : "Run Register-EtcdBackupSchedule, or specify -BackupPath")
                 : "the age of the newest backup was not checked, because the hosts were not inspected";
         }
     }

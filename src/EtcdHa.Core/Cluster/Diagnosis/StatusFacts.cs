@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -126,6 +127,17 @@ internal sealed record StatusFacts
 
     /// <summary>The members whose hosts could not be inspected.</summary>
     public IEnumerable<EtcdMember> Unreachable => Topology.Members.Where(m => !AreHostsSkipped && HostOf(m) is null);
+
+    /// <summary>The unfinished migration; null if there is none. A finished migration has made EtcdHa the topology's manager.</summary>
+    public MigrationRecord? Migration => Topology.ManagedBy == EtcdManager.EtcdHa ? null : OwnHosts
+        .Select(h => MigrationRecord.Parse(h.Operations.GetValueOrDefault(OperationKind.Migration))).FirstOrDefault(r => r is not null);
+
+    /// <summary>
+    /// Whether the cluster is read-only, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
+    /// old hosts, so the cluster may be healthy on hosts that the topology does not list.
+    /// </summary>
+    public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && !OwnHosts.Any(h => h.Etcd.MayRun)
+        && Health.All(h => h.MemberId is null);
 
     /// <summary>Returns the quorum status of a cluster that could not be queried.</summary>
     public static EtcdQuorum NotQueried(EtcdTopology topology, string reason) => new()

@@ -50,33 +50,36 @@ internal static partial class UnfinishedFindings
                    finish with { Description = "Finish the membership change." });
     }
 
-    /// <summary>Returns null if no migration is unfinished. A finished migration has changed the topology's manager to EtcdHa.</summary>
+    /// <summary>Returns null if no migration is unfinished.</summary>
     public static EtcdFinding? OfMigration(Advice advice)
     {
         StatusFacts facts = advice.Facts;
-        Match? recorded = facts.OwnHosts.Select(h => MigrationCommand().Match(h.Operations.GetValueOrDefault(OperationKind.Migration, "")))
-            .FirstOrDefault(match => match.Success);
-        if (recorded is null || facts.Topology.ManagedBy == EtcdManager.EtcdHa)
+        if (facts.Migration is not { } recorded)
         {
             return null;
         }
 
-        string[] members = [.. recorded.Groups["member"].Captures.Select(capture => capture.Value)];
-        EtcdMember[] old = [.. facts.Topology.Members.Where(m => !members.Contains($"{m.Name}={m.Address}"))];
-        Proposal finish = new Proposal("Finish the migration.", "Move-EtcdCluster") { IsPossible = old.All(facts.CanChange) }
-            .With("NewMember", members);
-        Proposal undo = Proposals.Require(
-            finish.With("Undo", true) with { Description = "Undo the migration." },
-            facts.HasQuorum && old.All(m => MemberListRule.Find(facts.Quorum, m) is not null));
-        if (recorded.Groups["more"].Success)
-        {
-            finish = Proposals.Manual("Run Move-EtcdCluster again, with the same members and -KnownClient as before.");
-            undo = Proposals.Require(Proposals.Manual("Run the same command with -Undo."), undo.IsPossible);
-        }
-
+        EtcdMember[] old = [.. facts.Topology.Members.Where(m => !recorded.Adds(m))];
+        bool hasAllOld = facts.HasQuorum && old.All(m => MemberListRule.Find(facts.Quorum, m) is not null);
+        bool keeps = recorded.KeepsOldMembers && hasAllOld;
+        Proposal finish = Move("Finish the migration", null);
         return advice.Finding(
-            MigrationUnfinished, Warning, null, $"the migration to {string.Join(", ", members)} is unfinished",
-            finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old members"));
+            MigrationUnfinished, Warning, null,
+            $"the migration to {string.Join(", ", recorded.NewMembers)} is unfinished" + (facts.HasLeftOldMembers
+                ? ". The old members are stopped. The new members were not checked, because the topology does not list them yet" : ""),
+            Proposals.Require(Move("Resume the migration, and keep the old members", "KeepOldMembers"), keeps),
+            keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "If you are ready to remove the old members") : finish,
+            Proposals.Require(Move("Undo the migration", "Undo"), hasAllOld)
+                .If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old members"));
+
+        Proposal Move(string description, string? option)
+        {
+            Proposal move = new Proposal($"{description}.", "Move-EtcdCluster").With("NewMember", recorded.NewMembers.ToArray());
+            return recorded.HasMoreSettings
+                ? Proposals.Manual($"{description}: run Move-EtcdCluster with the same members and -KnownClient as before"
+                    + (option is null ? "." : $", and with -{option}."))
+                : Proposals.Require(option is null ? move : move.With(option, true), old.All(facts.CanChange));
+        }
     }
 
     public static IEnumerable<EtcdFinding> OfUpgrade(Advice advice)
@@ -154,9 +157,6 @@ internal static partial class UnfinishedFindings
         + @"|(?<verb>Remove|Repair|Set)-EtcdMember -Member (?<name>[\w.-]+)"
         + @"(?: -Address (?<address>[0-9a-fA-F.:]+)| -NewName (?<new>[\w.-]+))?)$")]
     private static partial Regex MemberChangeCommand();
-
-    [GeneratedRegex(@"^Move-EtcdCluster -NewMember (?:'(?<member>[\w.-]+=[0-9a-fA-F.:]+)'(?:, )?)+(?<more> # with more settings)?$")]
-    private static partial Regex MigrationCommand();
 
     [GeneratedRegex(@"^Update-EtcdCluster -EtcdVersion (?<version>\d+\.\d+\.\d+)(?<down> -Downgrade)?$")]
     private static partial Regex UpgradeCommand();

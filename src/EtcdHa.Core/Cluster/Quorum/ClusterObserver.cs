@@ -166,15 +166,16 @@ internal sealed class ClusterObserver(
         static string? IdOf(HostEtcd? host) => host?.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null;
     }
 
-    private static EtcdQuorumMember Of(
+    private EtcdQuorumMember Of(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
+        string stopped = $"stopped by {(topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Move-EtcdCluster")}";
         (EtcdServingState service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
                 ? (EtcdServingState.NotServing, $"the member belongs to another cluster (cluster ID {other})")
             : row.HasQuorum == true ? (EtcdServingState.Serving, "")
             : row.HasQuorum == false ? (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
             : host is { Own.Count: 0 }
-                ? (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : "stopped by Stop-EtcdMember")
+                ? (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : stopped)
             : (EtcdServingState.Unknown, row.Error);
         return new EtcdQuorumMember
         {

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
@@ -43,7 +44,8 @@ internal static class StatusSummary
         [
             m.DisplayName,
             m.Member is not null && (m.PeerUrls.Count == 0 || MemberListRule.Find(quorum, m.Member) == m)
-                ? m.Member.Address : string.Join(", ", m.PeerUrls),
+                ? m.Member.Address
+                : string.Join(", ", m.PeerUrls.Select(url => m.Member is null ? MemberUrl.Parse(url)?.Host ?? url : url)),
             m.ServingState == EtcdServingState.Serving ? "healthy"
                 : !m.HasStarted ? "never started"
                 : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")

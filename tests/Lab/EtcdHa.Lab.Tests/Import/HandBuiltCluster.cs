@@ -77,6 +77,7 @@ internal sealed class HandBuiltCluster
             mv /etc/kubernetes/pki/etcd /etc/etcd; rm -r /etc/kubernetes/pki /etc/etcd/healthcheck-client.* /home/ubuntu/kubeadmcfg.yaml
             sed -n 's,/etc/kubernetes/pki/etcd,/etc/etcd,; s/^    - --//p' $m |
                 awk -F= '{ name = toupper($1); gsub("-", "_", name); print "ETCD_" name substr($0, length($1) + 1) }' > /etc/etcd/env
+            printf '%s\n' ETCD_MAX_REQUEST_BYTES=10485760 ETCD_UNSUPPORTED_ARCH=arm >> /etc/etcd/env
             mkdir /var/lib/etcd/bin; mv /run/etcd /var/lib/etcd/bin/etcd
             printf '%s\n' '[Service]' EnvironmentFile=/etc/etcd/env ExecStart=/var/lib/etcd/bin/etcd Restart=always \
                 '[Install]' WantedBy=multi-user.target > /etc/systemd/system/etcd-member.service

@@ -19,6 +19,7 @@ public sealed class MigrationTests(OwnClusters clusters)
         folder.Succeed($"{Move} -WhatIf");
         Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed($"{Move} -Undo").As<EtcdOperation>().Single().Outcome);
         Assert.Equal("MigrationRefused", folder.ErrorOf("T | Move-EtcdCluster -NewMember infra1=10.0.0.7 -Undo"));
+        Assert.Equal("MigrationRefused", folder.ErrorOf($"{Move}, infra1=10.0.0.7 -WhatIf"));
         Assert.Equal("MigrationClientsUnknown", folder.ErrorOf($"{Move} -KnownClient {cluster.Old[1].Address}"));
         using (cluster.New[2].Plant(
             "systemd-run --collect --unit=other-client bash -c 'exec 3<>/dev/tcp/10.0.0.6/2379; sleep 900'; until grep -q ':094B 01 ' /proc/net/tcp; do sleep 0.1; done",
@@ -55,10 +56,27 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Contains("external:", cluster.Configuration, StringComparison.Ordinal);
         Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed($"{Move} -KeepOldMembers").As<EtcdOperation>().Single().Outcome);
         Assert.Equal("MigrationRefused", folder.ErrorOf("T | Move-EtcdCluster -NewMember infra2=10.0.0.8"));
+        using (OperatorFolder refreshed = folder.Copy("-refreshed"))
+        {
+            refreshed.Succeed("T | Import-EtcdCluster -Refresh");
+            Assert.All(
+                ["infra2=10.0.0.8", "infra2=10.0.0.8 -Undo", "infra0=10.0.0.6, infra1=10.0.0.7"],
+                members => Assert.Equal("MigrationRefused", refreshed.ErrorOf($"T | Move-EtcdCluster -WhatIf -NewMember {members}")));
+            refreshed.Succeed($"{Move} -WhatIf");
+        }
+
+        using (var imported = OperatorFolder.Import(folder.Path + "-imported"))
+        {
+            Assert.Equal("ClusterReadOnly", imported.ErrorOf("T | Update-EtcdCertificate -WhatIf"));
+            imported.Succeed($"{Move} -WhatIf");
+        }
+
+        using OperatorFolder stale = folder.Copy("-stale");
         EtcdFinding finding = Assert.Single(folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings, f => f.IsProblem);
         Assert.Equal(EtcdFindingId.MigrationUnfinished, finding.Id);
 
         cluster.Old[1].Root($"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.1; done");
+        Assert.Equal("stopped by Move-EtcdCluster", folder.Succeed("(T | Get-EtcdMember -Member infra1).Reason").Text().Split(" (")[0]);
         MemberData.LoseHost(cluster.New[2]);
         folder.Succeed(finding.Actions.Single(action => action.Condition == EtcdActionCondition.ChangeIsUnwanted).Command);
 
@@ -74,7 +92,8 @@ public sealed class MigrationTests(OwnClusters clusters)
         folder.Succeed($"{Move} -KeepOldMembers");
         cluster.New[0].Ctl("for try in $(seq 30); do ctl member remove $(ctl member list | grep infra1, | cut -d, -f1) && exit 0; sleep 1; done; exit 1");
         Assert.Equal("MigrationNotUndoable", folder.ErrorOf($"{Move} -Undo"));
-        folder.Succeed(finding.Actions[0].Command);
+        folder.Succeed(finding.Actions.Single(action => action.Condition == EtcdActionCondition.MaintenanceIsFinished).Command);
+        Assert.Equal(EtcdFindingId.LocalStateStale, stale.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings[0].Id);
 
         RunbookTest.RequireCluster(cluster.New, "yes");
         Assert.All(cluster.Old, host => host.Root($"! pgrep -x etcd && test ! -e {MemberData.Manifest} && ls -d /var/lib/etcd.*/member"));
@@ -92,7 +111,40 @@ public sealed class MigrationTests(OwnClusters clusters)
         using IDisposable units = cluster.RunAsService();
         using OperatorFolder folder = cluster.Import();
 
-        folder.Succeed("T | Move-EtcdCluster -NewMember infra3=10.0.0.9, infra4=10.0.0.10");
+        const string MoveService = "T | Move-EtcdCluster -NewMember infra3=10.0.0.9, infra4=10.0.0.10";
+        folder.Succeed($"{MoveService} -KeepOldMembers");
+        Assert.All(added, host => Assert.Contains("--max-request-bytes=10485760", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+        Assert.Contains("unsupported-arch", folder.ImportWarnings, StringComparison.Ordinal);
+
+        using (OperatorFolder refreshed = folder.Copy("-refreshed"))
+        {
+            // The topology has no tag if the tag is the default of its Kubernetes version.
+            Assert.Matches($"^({HandBuiltCluster.OldVersion}-0)?$", refreshed.Succeed($"""
+                $new = New-EtcdSshTarget ubuntu@10.0.0.9 -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}'
+                (Import-EtcdCluster $new -StagingPath ./again).ImageTag
+                """).Text());
+            refreshed.Succeed($"T | Import-EtcdCluster -Refresh; {MoveService} -WhatIf");
+            Assert.Contains("/etc/etcd/server.crt", File.ReadAllText(refreshed.TopologyFile), StringComparison.Ordinal);
+            Assert.Equal(
+                [EtcdFindingId.MigrationUnfinished],
+                refreshed.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings.Where(f => f.IsProblem).Select(f => f.Id));
+        }
+
+        // The run is killed after it has removed the old members. It waits at the next phase, because systemctl hangs.
+        using (cluster.Hosts[0].Plant(
+            """
+            printf '%s\n' '#!/bin/sh' '[ "$1" != daemon-reload ] || { touch /run/hangs; while [ -e /run/hangs ]; do sleep 0.1; done; }' \
+                'exec /usr/bin/systemctl "$@"' > /usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl
+            """,
+            "rm -f /usr/local/sbin/systemctl /run/hangs"))
+        {
+            folder.RunAndKill(MoveService, cluster.Hosts[0], "test -e /run/hangs");
+        }
+
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.Equal([EtcdFindingId.MigrationUnfinished], status.Findings.Where(f => f.IsProblem && f.Id != EtcdFindingId.HostLocked).Select(f => f.Id));
+        folder.Succeed("T | Unlock-EtcdHost -NewMember infra3=10.0.0.9, infra4=10.0.0.10");
+        folder.Succeed(status.NextSteps.Single(step => step.Cmdlet == "Move-EtcdCluster").Command);
 
         RunbookTest.RequireCluster(added, "yes");
         Assert.All(cluster.Hosts, host => Assert.Equal(
