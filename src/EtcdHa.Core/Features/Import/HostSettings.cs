@@ -187,6 +187,12 @@ internal static class HostSettings
             own[member.Name] = [.. found[member.Name].Where(item => !shared.Contains(item))];
         }
 
+        // During the migration of a service, only the new members have manifests. The old members keep the items that were shared.
+        foreach (EtcdMember member in topology.ManagedBy == EtcdManager.Systemd ? topology.Members.Except(inspected) : [])
+        {
+            own[member.Name] = [.. ofTopology(topology.For(member)).Where(item => !shared.Contains(item))];
+        }
+
         return (shared, own);
     }
 
