@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host;
 
@@ -16,7 +17,7 @@ internal sealed partial record MigrationRecord(IReadOnlyList<string> NewMembers,
 
     public bool Adds(EtcdMember member) => NewMembers.Contains(TextOf(member));
 
-    public override string ToString() => $"Move-EtcdCluster -NewMember {string.Join(", ", NewMembers.Select(member => $"'{member}'"))}"
+    public override string ToString() => $"Move-EtcdCluster -NewMember {string.Join(", ", NewMembers.Select(CommandText.Quote))}"
         + (KeepsOldMembers ? " -KeepOldMembers" : "") + (HasMoreSettings ? " # with more settings" : "");
 
     [GeneratedRegex(@"^Move-EtcdCluster -NewMember (?:'(?<member>[\w.-]+=[0-9a-fA-F.:]+)'(?:, )?)+"
