@@ -14,8 +14,11 @@ internal static class Recovery
             IfMissed = "EtcdHa also reads every database page, and all members hash their data for comparison.",
         };
 
-        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), () => bench.Warm.RunAsync(
-            $"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false"));
+        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), async () =>
+        {
+            await cluster.RivalAsync("lose_last_member");
+            return await bench.Warm.RunAsync($"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false");
+        });
         yield return new("replacing a member with 400 MB", took[1], "etcdctl member remove and add", took[0])
         {
             Target = 1.5,

@@ -115,19 +115,23 @@ lose_data() {
     delete_old_data
 }
 
-# The last member is replaced as in etcd's guide. etcd refuses a change until its peers have been connected for 5 s.
-replace() {
+# etcd refuses a change of members until its peers have been connected for 5 s.
+lose_last_member() {
+    sleep 6
+    ssh "${names[-1]}" "sudo sh -ec '$stop_etcd; rm -rf /var/lib/etcd/member'"
     delete_old_data
-    sleep 6
+}
+
+# The last member is replaced as in etcd's guide.
+replace() {
+    lose_last_member
     timed replace_last
-    sleep 6
 }
 
 replace_last() {
     local endpoint=https://${addresses[0]}:2379 name=${names[-1]} id
     id=$(etcdctl --endpoints "$endpoint" member list | grep " $name," | cut -d, -f1)
-    etcdctl --endpoints "$endpoint" member remove "$id"
-    ssh "$name" "sudo sh -ec '$stop_etcd; mv /var/lib/etcd/member /var/lib/etcd/member.old'"
+    until etcdctl --endpoints "$endpoint" member remove "$id"; do sleep 0.2; done
     until etcdctl --endpoints "$endpoint" member add "$name" --peer-urls "https://${addresses[-1]}:2380"; do sleep 0.2; done
     ssh "$name" "sudo sh -ec 'sed -i s/initial-cluster-state=new/initial-cluster-state=existing/ /etc/kubernetes/stopped.yaml; $start_etcd'"
     healthy
