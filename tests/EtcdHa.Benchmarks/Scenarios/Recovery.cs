@@ -22,7 +22,7 @@ internal static class Recovery
         yield return new("replacing a member with 400 MB", took[1], "etcdctl member remove and add", took[0])
         {
             Target = 1.5,
-            IfMissed = "EtcdHa saves a snapshot first, waits for a stable cluster, adds the member as a learner, and compares the data.",
+            IfMissed = "EtcdHa first saves and verifies a snapshot, which alone takes longer than the whole replacement by hand.",
         };
 
         took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("restore"), () => RestoreAsync(bench.Warm, cluster));

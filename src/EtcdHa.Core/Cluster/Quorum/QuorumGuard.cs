@@ -183,14 +183,15 @@ internal sealed class QuorumGuard(
     /// outage is not started if one of the members could not be stopped.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
-    public async Task RequireStoppableForRestoreAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    /// <returns>The state of the cluster that was checked.</returns>
+    public async Task<ClusterView> RequireStoppableForRestoreAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         var stop = new Disruption(EtcdQuorumStep.Stop, members);
-        EtcdQuorumDecision decision = QuorumRule.Decide(stop, await _observer.ObserveAsync(members, cancellationToken), TimeSpan.Zero);
-        if (decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses)
-        {
-            throw QuorumAtRisk(stop, decision);
-        }
+        ClusterView view = await _observer.ObserveAsync(members, cancellationToken);
+        EtcdQuorumDecision decision = QuorumRule.Decide(stop, view, TimeSpan.Zero);
+        return decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses
+            ? throw QuorumAtRisk(stop, decision)
+            : view;
     }
 
     /// <summary>

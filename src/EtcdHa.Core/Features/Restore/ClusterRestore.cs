@@ -134,8 +134,14 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>
     public async Task StopClusterAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
-        await StopAsync(state, state.ToStop, cancellationToken);
+        ClusterView view = await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
+
+        // The leader stops last. Otherwise, it waits for up to 7 seconds for a follower that is also stopping to take over.
+        foreach (IGrouping<bool, EtcdMember> group in state.ToStop.GroupBy(m => view.Find(m)?.IsLeader == true).OrderBy(g => g.Key))
+        {
+            await ForEachAsync(state, group, (session, target, _, token) => StopAsync(
+                session, target, token, view.Find(target.Member) is { } found && ClusterView.IsHealthy(found)), cancellationToken);
+        }
     }
 
     public Task StopAsync(RestoreState state, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
@@ -436,10 +442,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
-    private async Task StopAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
+    private async Task StopAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken, bool isHealthy = false)
     {
         MemberState state = await session.QueryAsync(MemberState.Query(target.Topology, target.Member, target.Kubelet), cancellationToken);
-        await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
+        await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
     }
 
     // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster

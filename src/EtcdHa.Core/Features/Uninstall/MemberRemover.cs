@@ -56,8 +56,11 @@ internal static class MemberRemover
     /// running.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
+    /// <param name="isHealthy">Whether etcd has just passed a health check. Otherwise, it may be crash-looping, and the kubelet gets time
+    /// to start it once more.</param>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
-        HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
+        HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
+        bool isHealthy = false)
     {
         RemovalPaths paths = state.Paths;
         if (!state.IsRunning && !state.Found.Contains(paths.Manifest))
@@ -66,7 +69,8 @@ internal static class MemberRemover
         }
 
         log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
-        string script = MoveAsideScript.Functions + MoveAsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: true);
+        string script = MoveAsideScript.Functions
+            + MoveAsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: !(isHealthy && state.IsRunning));
         RemoteOutput answer = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
         if (answer.ExitCode == MoveAsideScript.StillRunning)
         {
