@@ -22,7 +22,7 @@ Docs      Builds the documentation site in output/site. Fails if a link is broke
 Format    Checks the code style. Changes nothing.
 Lab       Starts three hosts on this machine, builds an etcd cluster on them, and shows its health.
 LabDown   Stops and removes the lab hosts.
-Benchmark Compares the module with other tools on seven lab hosts. Prints a table and writes output/speed.json.
+Benchmark Compares the module with other tools on seven lab hosts. Prints a table and writes output/speed.json and speed.svg.
 
 .PARAMETER Configuration
 Debug (default) or Release; Package always uses Release.

@@ -12,6 +12,7 @@ internal static class Recovery
         {
             Target = 1.2,
             IfMissed = "EtcdHa also reads every database page, and all members hash their data for comparison.",
+            Label = "Backup, 400 MB",
         };
 
         took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), async () =>
@@ -23,6 +24,7 @@ internal static class Recovery
         {
             Target = 1.5,
             IfMissed = "EtcdHa first saves and verifies a snapshot, which alone takes longer than the whole replacement by hand.",
+            Label = "Replace a member, 400 MB",
         };
 
         took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("restore"), () => RestoreAsync(bench.Warm, cluster));
@@ -35,6 +37,7 @@ internal static class Recovery
         {
             Target = 1,
             IfMissed = "EtcdHa checks each host's files before it starts etcd. etcd's first election also takes a random time.",
+            Label = "Outage of a rollback, 400 MB",
         };
         await cluster.ResetAsync();
     }
@@ -49,7 +52,7 @@ internal static class Recovery
         using Prompt prompt = await Prompt.StartAsync();
         await prompt.RunAsync(bench.Import);
         yield return RestoreRow(
-            "2 GB, once,", await Rounds.TakeAsync(1, () => cluster.RivalAsync("restore"), () => RestoreAsync(prompt, cluster)));
+            "2 GB", await Rounds.TakeAsync(1, () => cluster.RivalAsync("restore"), () => RestoreAsync(prompt, cluster)));
         yield return new("peak memory above an empty pwsh, restore of 2 GB", [prompt.Memory])
         {
             Unit = "MB",
@@ -64,6 +67,7 @@ internal static class Recovery
         {
             Target = 1.5,
             IfMissed = "EtcdHa also verifies the snapshot, runs the preflight checks, and compares the data of the restored members.",
+            Label = $"Restore, {size}",
         };
 
     private static async Task<LabCluster> FilledAsync(Bench bench, int megabytes, int members = 3)

@@ -19,6 +19,9 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
     /// <summary>The reason that is printed if the target is missed.</summary>
     public string? IfMissed { get; init; }
 
+    /// <summary>The name of the row in the chart; null if the chart omits the row. The row must have a rival.</summary>
+    public string? Label { get; init; }
+
     public double Value => Median(Samples);
     public double? RivalValue => RivalSamples is null ? null : Median(RivalSamples);
     public double? Ratio => Value / RivalValue;

@@ -36,6 +36,7 @@ internal static class RunningCluster
         {
             Target = 1.3,
             IfMissed = "EtcdHa also waits for 5 stable seconds before the first member and after the last.",
+            Label = "Rolling restart",
         };
         took = await Rounds.TakeAsync(
             3, () => cluster.WriteGapAsync(() => cluster.RivalAsync("roll")),
@@ -65,7 +66,6 @@ internal static class RunningCluster
     /// <summary>Each cluster has its own folder and its own connections, 20 ms away; behind all are the same three hosts.</summary>
     public static async IAsyncEnumerable<Row> ManyAsync(Bench bench)
     {
-        yield return await TenDistantAsync(bench);
         LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];
         try
         {
@@ -91,7 +91,7 @@ internal static class RunningCluster
         }
     }
 
-    private static async Task<Row> TenDistantAsync(Bench bench)
+    public static async IAsyncEnumerable<Row> TenDistantAsync(Bench bench)
     {
         LabCluster[] clusters = [.. Enumerable.Range(0, 10).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(100)))];
         try
@@ -101,7 +101,11 @@ internal static class RunningCluster
             List<double>[] took = await Rounds.TakeAsync(
                 5, () => bench.Warm.RunAsync($"$clusters | {SecondRun}"), () => bench.Warm.RunAsync($"$clusters[0] | {SecondRun}"));
             await clusters[0].ResetAsync();
-            return new("second run over 10 clusters, round trips of 100 ms", took[0], "one cluster", took[1]) { Target = 3 };
+            yield return new("second run over 10 clusters, round trips of 100 ms", took[0], "one cluster", took[1])
+            {
+                Target = 3,
+                IfMissed = "The workstation and the hosts of all ten clusters share the same processors.",
+            };
         }
         finally
         {

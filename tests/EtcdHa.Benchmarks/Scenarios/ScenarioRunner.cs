@@ -22,6 +22,7 @@ internal static class ScenarioRunner
         ("Recovery", Recovery.OfMediumClusterAsync),
         ("LargeRestore", Recovery.OfLargeClusterAsync),
         ("Several", NewCluster.SeveralAsync),
+        ("TenClusters", RunningCluster.TenDistantAsync),
         ("Clusters", RunningCluster.ManyAsync),
         ("Start", Workstation.StartAsync),
         ("Artefacts", Workstation.ArtefactsAsync),
@@ -30,7 +31,7 @@ internal static class ScenarioRunner
     ];
 
     /// <param name="module">A module's manifest.</param>
-    /// <param name="file">Gets the JSON.</param>
+    /// <param name="file">Gets the JSON. The chart is written next to it.</param>
     /// <param name="names">The scenarios; none: all.</param>
     public static async Task RunAsync(string module, string file, string[] names)
     {
@@ -52,6 +53,7 @@ internal static class ScenarioRunner
                 Console.WriteLine(row);
                 rows.Add(row);
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new { machine, rows }, Json) + "\n");
+                await File.WriteAllTextAsync(Path.ChangeExtension(file, "svg"), Chart.Of(rows));
             }
         }
     }
