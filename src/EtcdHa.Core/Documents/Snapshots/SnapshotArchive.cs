@@ -65,6 +65,7 @@ internal static class SnapshotArchive
     /// <param name="file">A seekable stream.</param>
     /// <returns>The number of etcd databases in an archive; 1 for a single compressed file. Only the first is written.</returns>
     /// <exception cref="SnapshotDamageException">The compressed data is damaged.</exception>
+    /// <exception cref="NotSupportedException">The file uses an unsupported feature. The message describes the file.</exception>
     public static int Unpack(Stream file, Stream target, CancellationToken cancellationToken)
     {
         file.Position = 0;
@@ -74,7 +75,7 @@ internal static class SnapshotArchive
             if (compression == EtcdCompression.Zip)
             {
                 using var zip = new ZipArchive(file, ZipArchiveMode.Read, leaveOpen: true);
-                return CopyDatabase(zip.Entries.Select(entry => entry.Open()), target, cancellationToken);
+                return CopyDatabase(zip.Entries.Select(Open), target, cancellationToken);
             }
 
             bool isTar;
@@ -90,12 +91,19 @@ internal static class SnapshotArchive
                 return CopyDatabase(Entries(tar), target, cancellationToken);
             }
 
+            byte[] head = Head(content ?? file);
+            target.Write(IsPacked(head) ? throw new NotSupportedException("compressed more than once") : head);
             Copy(content ?? file, target, cancellationToken);
             return 1;
         }
+        catch (ZstdException e) when (e.Code == ZstdSharp.Unsafe.ZSTD_ErrorCode.ZSTD_error_frameParameter_windowTooLarge)
+        {
+            throw new NotSupportedException("compressed with a zstd window of more than 128 MiB", e);
+        }
         catch (Exception e) when (e is InvalidDataException or ZstdException or EndOfStreamException)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.ArchiveDamaged, $"the file cannot be unpacked: {e.Message.TrimEnd('.')}");
+            throw new SnapshotDamageException(
+                EtcdSnapshotFault.ArchiveDamaged, "the file cannot be unpacked: the compressed data is damaged or incomplete");
         }
     }
 
@@ -126,6 +134,18 @@ internal static class SnapshotArchive
         };
     }
 
+    private static Stream Open(ZipArchiveEntry entry)
+    {
+        try
+        {
+            return entry.IsEncrypted ? throw new NotSupportedException("a ZIP archive with a password") : entry.Open();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new NotSupportedException("a ZIP archive with an entry that EtcdHa cannot open", e);
+        }
+    }
+
     private static IEnumerable<Stream> Entries(TarReader tar)
     {
         while (tar.GetNextEntry() is { } entry)
@@ -136,11 +156,12 @@ internal static class SnapshotArchive
 
     private static int CopyDatabase(IEnumerable<Stream> entries, Stream target, CancellationToken cancellationToken)
     {
-        int found = 0;
+        (int found, bool hasPacked) = (0, false);
         foreach (Stream entry in entries)
         {
             cancellationToken.ThrowIfCancellationRequested();
             byte[] head = Head(entry);
+            hasPacked |= IsPacked(head);
             if (IsDatabase(head) && ++found == 1)
             {
                 target.Write(head);
@@ -148,7 +169,7 @@ internal static class SnapshotArchive
             }
         }
 
-        return found;
+        return found == 0 && hasPacked ? throw new NotSupportedException("an archive that contains another archive") : found;
     }
 
     private static void Copy(Stream from, Stream to, CancellationToken cancellationToken)

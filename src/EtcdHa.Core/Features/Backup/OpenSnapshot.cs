@@ -104,6 +104,16 @@ internal sealed class OpenSnapshot : IDisposable
             {
                 open._damage = e.Finding;
             }
+            catch (NotSupportedException e)
+            {
+                throw new EtcdStagingException(e, EtcdError.SnapshotFormatUnsupported, path, e.Message, compression switch
+                {
+                    EtcdCompression.Gzip => "gzip --decompress --keep",
+                    EtcdCompression.Zstd => "zstd --decompress --long=31",
+                    EtcdCompression.Zip => "unzip",
+                    _ => "tar -xf",
+                });
+            }
 
             (OpenSnapshot unpacked, open) = (open, null);
             return unpacked;

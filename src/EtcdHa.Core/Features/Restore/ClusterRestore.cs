@@ -62,10 +62,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
-        if (!request.MayBeForeign && !request.IsCopy
+        if (!request.MayBeForeign
             && !state.Hosts.Values.Any(host => host.Mark?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
         {
-            source.RequireFrom(request.Original ?? topology, topology);
+            source.RequireFrom(request.Original ?? topology, request.IsCopy ? request.Original! : topology);
         }
 
         await quorumGuard.RequireAsync(state.Members, NextStartRule.WithNewManifest, cancellationToken);

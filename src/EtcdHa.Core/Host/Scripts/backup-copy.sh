@@ -29,7 +29,9 @@ encrypt() { # SNAPSHOT TARGET
 run_copy_command() ( # FOLDER NAME
     unset ETCDCTL_API ETCDCTL_ENDPOINTS ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
     export HOME="${HOME:-/root}" BACKUP_DIR="$1" BACKUP_NAME="$2"
-    set -- timeout -k 10 "$copy_timeout" /bin/sh -ec "$copy_command"
+    # With pipefail, a command such as "rclone copy | logger" fails if rclone fails. dash lacks that option.
+    if command -v bash > /dev/null; then set -- bash -o pipefail; else set -- /bin/sh; fi
+    set -- timeout -k 10 "$copy_timeout" "$@" -ec "$copy_command"
     if [ -n "$credentials" ]; then
         while IFS= read -r line || [ -n "$line" ]; do
             line=${line%"$(printf '\r')"}

@@ -20,7 +20,7 @@ public sealed class OpenSnapshotTests : IDisposable
     [InlineData("zstd < a.db > file", EtcdCompression.Zstd)]
     [InlineData("zstd --long=27 -19 < a.db > file", EtcdCompression.Zstd)]
     [InlineData("pzstd -q < a.db > file", EtcdCompression.Zstd)]
-    [InlineData("zip -q - < a.db > file", EtcdCompression.Zip)]
+    [InlineData("zip -q - - < a.db > file", EtcdCompression.Zip)]
     [InlineData("mkdir backup; mv a.db backup/etcd-1; zip -qr file.zip state backup; mv file.zip file", EtcdCompression.Zip)]
     [InlineData("mkdir backup; mv a.db backup; tar czf file state backup", EtcdCompression.Gzip)]
     [InlineData("tar c a.db state | zstd > file", EtcdCompression.Zstd)]
@@ -43,6 +43,11 @@ public sealed class OpenSnapshotTests : IDisposable
 
     [Theory]
     [InlineData("xz < a.db > file", "xz --decompress")]
+    [InlineData("cat a.db | zstd --long=31 > file", "zstd --decompress --long=31")]
+    [InlineData("gzip < a.db | gzip > file", "gzip --decompress")]
+    [InlineData("zip -q -Z bzip2 - a.db > file", "unzip")]
+    [InlineData("zip -q -P secret - a.db > file", "unzip")]
+    [InlineData("gzip a.db; zip -q - a.db.gz > file", "unzip")]
     [InlineData("cp a.db b.db; tar czf file a.db b.db", "tar -xf")]
     [InlineData("openssl enc -aes-256-cbc -pbkdf2 -k secret < a.db > file", "openssl enc -d")]
     [InlineData(

@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>The hosts copy their scheduled backups with rclone to a real S3 server.</summary>
 public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters)
 {
-    private const string Command = "rclone copy \"$BACKUP_DIR\" offsite:etcd-backups/prod --retries 1 --low-level-retries 1 -vv";
+    private const string Command = "rclone copy \"$BACKUP_DIR\" offsite:etcd-backups/prod --retries 1 --low-level-retries 1 -vv | cat";
 
     [LabFact]
     public void Copy_backups_to_S3()
@@ -85,6 +85,11 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
 
         // With -vv, rclone logs its configuration. The output must stay out of the journal.
         Assert.All(Members, host => Assert.DoesNotContain(s3.Secret, host.Root("journalctl --no-pager -q"), StringComparison.Ordinal));
+
+        // A failure counts even if the command's pipeline ends with a program that succeeds.
+        Leader().Root($"cp {S3Server.CredentialsFile} /run/good; sed -i 's/SECRET_ACCESS_KEY=/&old/' {S3Server.CredentialsFile}");
+        Assert.NotEqual(0, Leader().TryRoot("systemctl start etcdha-backup").ExitCode);
+        Leader().Root($"cp /run/good {S3Server.CredentialsFile}; systemctl start etcdha-backup");
 
         Spare.Root($"chmod 644 {S3Server.CredentialsFile}");
         RequireError($"Add-EtcdMember ./etcd.yaml infra3={Spare.Address} -Confirm:$false", "BackupCredentialsInvalid");

@@ -103,8 +103,11 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         runbook.RunUntil("the copy is running");
         RequireCluster([Spare], kept: "original");
         Assert.NotEqual(Members[0].Sha256($"{Pki}/etcd/ca.crt"), Spare.Sha256($"{Pki}/etcd/ca.crt"));
+        Succeed("Backup-EtcdCluster ./drill/etcd.yaml ./other/snapshot.db");
 
         runbook.RunToEnd();
+        Assert.Equal("SnapshotRejected", ErrorOf(
+            $"Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./other/snapshot.db -ClusterName prod -CopyName second -Address infra0={Spare.Address} -WhatIf"));
         Assert.Equal(before, Original());
         RequireCluster(Members, kept: "after-backup");
 
