@@ -28,6 +28,14 @@ internal static class RestoreAdvice
     private static Proposal? Prerequisite(Advice advice)
     {
         StatusFacts facts = advice.Facts;
+
+        // After a rebuild from another workstation, the members have a new cluster ID and new certificates, but their names and their CA.
+        if (facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m) is { } host
+            && host.Etcd.Settings?["name"] == m.Name && facts.Cluster.TrustsStagedCa(host) == true))
+        {
+            return advice.Commands.Refresh();
+        }
+
         if (!advice.Commands.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];

@@ -89,6 +89,23 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
+    [Soak]
+    public void After_a_rollback_from_a_backup_folder_the_old_folder_is_only_told_to_refresh()
+    {
+        Install();
+        Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
+        Succeed($"{Restore} -Rollback -Destination ./new -CaKeyPath ./etcd-staging/pki/etcd/ca.key");
+
+        EtcdClusterStatus status = Succeed("Get-EtcdCluster ./etcd.yaml").As<EtcdClusterStatus>().Single();
+
+        string[] commands = [.. status.Findings.Where(f => f.Severity > EtcdFindingSeverity.Info).SelectMany(f => f.Actions).Select(a => a.Command ?? "")];
+        Assert.NotEmpty(commands);
+        Assert.All(commands, command => Assert.Contains("-Refresh", command, StringComparison.Ordinal));
+        Succeed(commands[0] + " -Confirm:$false");
+        Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
+    }
+
+    [LabFact]
     public void Restore_a_copy_for_a_drill()
     {
         using IDisposable apiServer = InstallAndBackUp();
