@@ -14,6 +14,7 @@ BeforeDiscovery {
         'Restore-EtcdCluster|RecoveryOption.*-BackupPath', # a cluster that has lost its quorum
         'Move-EtcdCluster', # a stacked cluster
         'Copy-EtcdBackup', # hosts that have taken backups
+        '-CopyCredentialsFile', # hosts with rclone, and an S3 server; BackupCopyTests runs such a command
         '(Add|Set|Remove|Repair)-EtcdMember', # other members than the rest goes on with
         'Stop-EtcdMember', # a member that the rest needs
         'Authority -Undo', # a rotation that has not come to its end
