@@ -29,7 +29,7 @@ internal static class LocalStateFindings
                 Proposals.Manual("Run 'Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml' in a new folder.")
                     .If(EtcdActionCondition.ChangedElsewhere, "If Move-EtcdCluster has moved the cluster to new hosts"));
         }
-        else if (facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
+        else if (facts.AreAllForeignWithOwnNames)
         {
             // After both a restore and a CA rotation, only the member names are left. Another cluster could have the same names.
             yield return advice.Finding(

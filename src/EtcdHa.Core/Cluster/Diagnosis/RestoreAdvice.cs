@@ -30,8 +30,7 @@ internal static class RestoreAdvice
         StatusFacts facts = advice.Facts;
 
         // After a rebuild from another workstation, the members have a new cluster ID and new certificates, but their names and their CA.
-        if (facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m) is { } host
-            && host.Etcd.Settings?["name"] == m.Name && facts.Cluster.TrustsStagedCa(host) == true))
+        if (facts.AreAllForeignWithOwnNames && facts.Topology.Members.All(m => facts.Cluster.TrustsStagedCa(facts.HostOf(m)!) == true))
         {
             return advice.Commands.Refresh();
         }

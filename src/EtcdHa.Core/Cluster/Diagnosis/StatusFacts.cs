@@ -71,6 +71,9 @@ internal sealed record StatusFacts
     /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
     public string? Failure { get; init; }
 
+    /// <summary>Whether every host appears to belong to another cluster, although its etcd has the member name in the topology.</summary>
+    public bool AreAllForeignWithOwnNames => Topology.Members.All(m => IsForeign(m) && HostOf(m)!.Etcd.Settings?["name"] == m.Name);
+
     /// <summary>Whether the operator asked not to log in to the hosts.</summary>
     public bool AreHostsSkipped { get; init; }
 

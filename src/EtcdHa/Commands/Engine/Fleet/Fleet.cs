@@ -25,7 +25,7 @@ internal sealed class Fleet(
     /// <summary>Processes one cluster. All output must go to the given pipeline.</summary>
     public delegate Task Work(FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken);
 
-    /// <summary>Processes all clusters, and waits until every started cluster has ended.</summary>
+    /// <summary>Processes all clusters, and waits until the work on every started cluster has finished.</summary>
     /// <returns>The number of clusters that were skipped or ended with an exception.</returns>
     public async Task<int> RunAsync(IReadOnlyList<FleetCluster> clusters, Work work, CancellationToken cancellationToken)
     {

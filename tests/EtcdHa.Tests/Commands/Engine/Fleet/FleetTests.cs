@@ -166,7 +166,7 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
                 await ChangeAsync(name, pipeline);
                 Open("changing");
 
-                // c3 starts only after c1 has ended.
+                // c3 starts only after c1 has finished.
                 await Passed("c3");
                 await pipeline.CallAsync("Write-Output", "");
                 hasFinished = !token.IsCancellationRequested;
