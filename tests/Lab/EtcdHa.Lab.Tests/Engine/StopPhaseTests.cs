@@ -13,11 +13,12 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     [LabFact]
     public void While_the_host_decides_on_the_login()
     {
+        // Restart sshd, because a reload returns before sshd listens again.
         using IDisposable slow = Host.Plant("""
             printf '#!/bin/sh\nexec sleep 647\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
             printf 'AuthorizedKeysCommand /usr/local/bin/lab-keys\nAuthorizedKeysCommandUser root\nMatch User operator\nAuthorizedKeysFile none\n' > /etc/ssh/sshd_config.d/zz-lab-test.conf
-            systemctl reload ssh
-            """, "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl reload ssh; pkill -f '^sleep 647' || :");
+            systemctl restart ssh
+            """, "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl restart ssh; pkill -f '^sleep 647' || :");
         Use(new EtcdSshTarget(Host.Address, 22, "operator"));
         Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 647"));
     }

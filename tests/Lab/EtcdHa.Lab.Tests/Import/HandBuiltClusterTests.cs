@@ -161,8 +161,8 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m");
         using IDisposable hardened = cluster.Hosts[0].Plant(
-            "echo 'DisableForwarding yes' > /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl reload ssh",
-            "rm /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl reload ssh");
+            "echo 'DisableForwarding yes' > /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl restart ssh",
+            "rm /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl restart ssh");
 
         using OperatorFolder folder = cluster.Import();
 
