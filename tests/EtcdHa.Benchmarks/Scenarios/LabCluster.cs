@@ -37,7 +37,8 @@ internal sealed class LabCluster : IDisposable
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
         {{string.Join(", ", _members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {Way(i).Host}:{Way(i).Port})"))}} |
         New-EtcdTopology -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm {{_algorithm}}
-        -SshUser ubuntu -IdentityFile {{Folder}}/key -KnownHostsFile {{Folder}}/known_hosts -InitialClusterToken benchmark |
+        -SshUser ubuntu -IdentityFile {{Folder}}/key -KnownHostsFile {{Folder}}/known_hosts -InitialClusterToken benchmark
+        -ExtraArg quota-backend-bytes=4294967296 |
         Export-EtcdTopology {{Folder}}/etcd.yaml -Force
         """);
 
