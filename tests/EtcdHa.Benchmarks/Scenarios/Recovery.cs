@@ -23,7 +23,7 @@ internal static class Recovery
         yield return new("replacing a member with 400 MB", took[1], "etcdctl member remove and add", took[0])
         {
             Target = 1.5,
-            IfMissed = "EtcdHa first saves and verifies a snapshot, which alone takes longer than the whole replacement by hand.",
+            IfMissed = "EtcdHa also checks the host, saves and verifies a snapshot, adds the member as a learner, and compares its data.",
             Label = "Replace a member, 400 MB",
         };
 
@@ -36,7 +36,7 @@ internal static class Recovery
         yield return new("time without writes during a rollback of 400 MB", took[1], "stop, etcdutl snapshot restore, start", took[0])
         {
             Target = 1,
-            IfMissed = "EtcdHa checks each host's files before it starts etcd. etcd's first election also takes a random time.",
+            IfMissed = "EtcdHa also confirms that each member has stopped, and checks each host's files before it starts etcd.",
             Label = "Outage of a rollback, 400 MB",
         };
         await cluster.ResetAsync();
