@@ -40,10 +40,37 @@ public sealed class BackupScriptTests
         Assert.Equal("del /etcdha/last-backup\n", host.Read("/run/writes"));
     }
 
-    private static async Task<int> RunAsync(TestHost host, int leader, string record)
+    // The new backup counts as the newest of its day and its week. 2021-01-03 belongs to the ISO week that began on 2020-12-28.
+    [Theory]
+    [InlineData(1, 0, 0, "")]
+    [InlineData(3, 0, 0, "20210105T18 20210105T06")]
+    [InlineData(1, 3, 0, "20210105T18 20210104T12")]
+    [InlineData(1, 0, 4, "20210105T18 20210103T12 20201201T12")]
+    [InlineData(3, 3, 3, "20210105T18 20210105T06 20210104T12 20210103T12")]
+    public async Task Retention_keeps_the_last_backups_and_the_newest_of_each_day_and_week(int last, int daily, int weekly, string expected)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        string[] hours = ["20201201T12", "20201231T12", "20210103T12", "20210104T12", "20210105T06", "20210105T18"];
+        string NameOf(string hour) => $"c-{hour[..4]}-{hour[4..6]}-{hour[6..]}0000Z-r{Array.IndexOf(hours, hour) + 8}.db";
+        const string OtherCluster = "d-2019-01-01T000000Z-r1.db";
+        foreach (string name in hours.Select(NameOf).Append(OtherCluster))
+        {
+            host.Write($"{BackupScript.Folder}/{name}", "");
+        }
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", new() { KeepLast = last, KeepDaily = daily, KeepWeekly = weekly }));
+
+        string[] left = [.. Directory.GetFiles(host[BackupScript.Folder], "*.db").Select(file => Path.GetFileName(file))];
+        string created = Assert.Single(left, name => name.EndsWith("-r50.db", StringComparison.Ordinal));
+        Assert.Equal(
+            expected.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(NameOf).Append(created).Append(OtherCluster).Order(),
+            left.Order());
+    }
+
+    private static async Task<int> RunAsync(TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null)
     {
         EtcdTopology topology = Samples.Page();
-        host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], new()));
+        host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
         host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");
         host.Write("/run/writes", "");
@@ -51,7 +78,7 @@ public sealed class BackupScriptTests
         host.Write("/run/image/etcdctl", $"""
             #!/bin/sh
             case $1 in
-                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision 5 DBSize 4 IsLearner false ;;
+                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision 50 DBSize 4 IsLearner false ;;
                 get) echo '{record}' ;;
                 snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
                 *) echo "$*" >> /run/writes ;;
