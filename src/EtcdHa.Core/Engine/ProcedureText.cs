@@ -72,7 +72,7 @@ internal static class ProcedureText
         string.Create(CultureInfo.InvariantCulture, $"{number,2}. {phase}"),
         .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
             .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
-        .. phase.IsPointOfNoReturn ? [Indent + "NO ROLLBACK is possible once this phase has started."] : Array.Empty<string>(),
+        .. phase.IsPointOfNoReturn ? [Indent + "This phase is the POINT OF NO RETURN."] : Array.Empty<string>(),
     ];
 
     private static string Progress(IReadOnlyList<EtcdPhase> phases)

@@ -174,7 +174,7 @@ public sealed class RunnerTests : IDisposable
              1. check: Check it
              2. swap: Change it
                   infra0, infra1: stop etcd
-                  NO ROLLBACK is possible once this phase has started.
+                  This phase is the POINT OF NO RETURN.
 
             """.ReplaceLineEndings("\n"),
             shown);
