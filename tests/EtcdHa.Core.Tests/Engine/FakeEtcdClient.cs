@@ -46,7 +46,8 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
     {
         HasNoSpaceAlarm &= call.ErrorId != EtcdMaintenance.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId;
-        object answer = call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) } : true;
+        object answer = call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) }
+            : call.ErrorId == EtcdMaintenance.Write.ErrorId ? 1L : true;
         return Task.FromResult((T)answer);
     }
 

@@ -39,14 +39,14 @@ internal static class EtcdMaintenance
 
     /// <summary>
     /// A request that verifies that etcd accepts writes, without storing a key. The request creates a lease and revokes it again. This is a
-    /// valid test, because etcd refuses new leases whenever it refuses writes.
+    /// valid test, because etcd refuses new leases whenever it refuses writes. Returns the member's current revision.
     /// </summary>
-    public static EtcdCall<bool> Write { get; } = new(
+    public static EtcdCall<long> Write { get; } = new(
         EtcdError.ClusterNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             LeaseGrantResponse lease = await connection.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 5 }, cancellationToken: limit);
             await connection.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID }, cancellationToken: limit);
-            return true;
+            return lease.Header.Revision;
         });
 
     /// <summary>

@@ -32,6 +32,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreSource? _source;
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
+    private long _verifiedRevision;
     private string? _undoSnapshot;
 
     public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
@@ -237,7 +238,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
         foreach (EtcdMember member in state.Members)
         {
-            await context.Etcd.CallAsync(state.Desired, member, EtcdMaintenance.Write, cancellationToken);
+            _verifiedRevision = await context.Etcd.CallAsync(state.Desired, member, EtcdMaintenance.Write, cancellationToken);
         }
 
         _verified = view.Quorum;
@@ -264,11 +265,6 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
                 context.Hosts, state.Members.MaxBy(m => state.MarkOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
         await context.OnHostsAsync(
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
-        long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
-
-        // Take the first scheduled backup of the restored cluster. This must happen after the etcd revision has been read above. That
-        // revision is used to detect whether clients have written to etcd since the restore. The backup script also writes an etcd key, so
-        // an earlier backup would be mistaken for a write by a client.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -278,7 +274,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         bool hadStarted = state.Pending.Length == 0
             && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].Stored.IsInstalled);
         long written = hadStarted && position?.Revision is { } old
-            ? revision - old - (revision >= revisions.First ? revisions.BumpFor(old) : 0)
+            ? _verifiedRevision - old - (_verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0)
             : 0;
         if (written > 0)
         {
@@ -296,7 +292,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             RestoredIndex = position?.Index,
             RestoredTerm = position?.Term,
             NewestKnownRevision = Math.Max(revisions.NewestKnown, position?.Revision ?? 0),
-            Revision = revision,
+            Revision = _verifiedRevision,
             Voters = _verified.Voters,
             Serving = _verified.Serving,
             Duration = context.Clock.GetElapsedTime(_start),
