@@ -47,9 +47,12 @@ internal static class TopologyStore
         }
     }
 
-    private static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string> map)
+    /// <summary>Returns the topology with a function applied to each path of an SSH file on the workstation.</summary>
+    /// <param name="map">Returns the new path, or null to remove the path. A setting whose last path is removed becomes unset.</param>
+    public static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string?> map)
     {
-        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
+        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files is null or [] ? files
+            : files.Select(map).OfType<string>().ToArray() is { Length: > 0 } mapped ? mapped : null;
 
         // Converts the path of the SSH agent's socket in the same way as the topology's other paths. The agent setting can also be "none",
         // "SSH_AUTH_SOCK" or an environment variable ("$NAME"). These values are not paths, so they stay unchanged.

@@ -28,12 +28,7 @@ internal static class RestoreTopology
         EtcdTopology saved = new BackupFiles(snapshotPath).ReadTopology()
             ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no topology was saved with it");
         SortedSet<string> missing = new(StringComparer.Ordinal);
-        EtcdTopology usable = saved with
-        {
-            Ssh = Options(saved.Ssh),
-            ControlPlane = saved.ControlPlane?.Select(Target).ToArray(),
-            Members = [.. saved.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : Target(m.SshTarget) })],
-        };
+        EtcdTopology usable = TopologyStore.MapPaths(saved, Existing);
         if (missing.Count > 0)
         {
             warn($"The topology in the backup refers to SSH files that this workstation does not have: {string.Join(", ", missing)}. "
@@ -42,29 +37,15 @@ internal static class RestoreTopology
 
         return usable;
 
-        EtcdSshTarget Target(EtcdSshTarget target)
-            => Options(target) with { ConfigFile = target.ConfigFile is { } file && Exists(file) ? file : null };
-
-        T Options<T>(T ssh)
-            where T : EtcdSshOptions
+        string? Existing(string file)
         {
-            EtcdSshOptions options = ssh;
-            return (T)(options with
+            if (file == "none" || file.StartsWith('~') || File.Exists(file))
             {
-                IdentityFile = Existing(ssh.IdentityFile),
-                CertificateFile = Existing(ssh.CertificateFile),
-                KnownHostsFile = Existing(ssh.KnownHostsFile),
-                JumpHost = ssh.JumpHost?.Select(Target).ToArray(),
-            });
-        }
+                return file;
+            }
 
-        string[]? Existing(IReadOnlyList<string>? files) => files?.Where(Exists).ToArray() is { Length: > 0 } found ? found : null;
-
-        bool Exists(string file)
-        {
-            bool exists = file == "none" || file.StartsWith('~') || File.Exists(file);
-            missing.UnionWith(exists ? [] : [file]);
-            return exists;
+            missing.Add(file);
+            return null;
         }
     }
 
