@@ -18,7 +18,9 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
         _wiped.RemoveWhere(host => !MayBootstrap(now[host]) || now[host].Data is not null);
         LabHost[] wiped = [.. _wiped.Union(fault == "wipe" ? targets.Where(host => MayBootstrap(now[host])) : [])];
         bool hasWitness = now.Serving.Select(facts => facts.Host).Except(targets).Any(IsWitness);
-        bool mayElectStaleMember = wiped.Length > _wiped.Count && !hasWitness && now.Voters.Except(targets).Any(faults.IsAffected);
+        bool hasStaleMember = now.Voters.Except(targets).Any(faults.IsAffected)
+            || faults.UsableHosts.Except(now.Voters).Any(host => now[host] is { HasData: true, Manifest.Length: > 0 });
+        bool mayElectStaleMember = wiped.Length > _wiped.Count && !hasWitness && hasStaleMember;
         bool isSafe = (wiped.Length <= initialSize / 2 && !mayElectStaleMember)
             || (fault == "wipe" && wiped.All(IsUndisturbed) && !_wiped.Any(host => now[host].HasData) && hasWitness);
         _wiped.UnionWith(isSafe ? wiped : []);

@@ -198,6 +198,10 @@ internal sealed partial class SequenceRun : IDisposable
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
             bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null)
                 && (result.IsRefused || result.ErrorIds.SequenceEqual([nameof(EtcdError.MemberAlreadyHealthy)]));
+
+            // A wiped member can also create a write-ahead log by itself. A restore then stops, because the quorum may return.
+            hasRecovered |= result.ErrorIds.SequenceEqual([nameof(EtcdError.QuorumRecoverable)])
+                && before.Voters.Any(host => !before[host].HasData && Now[host].HasData);
             ViolationException.ThrowIf(!result.IsSuccess && !hasRecovered, "f", $"the advised command was {result}: {next}");
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
