@@ -98,10 +98,17 @@ internal sealed class Proposals(StatusFacts facts)
         return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
     }
 
-    public Proposal Uninstall(params IReadOnlyList<EtcdMember> members) => Require(
-        OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", "Uninstall-EtcdMember", Stop, members)
-            with { DataLoss = $"the data of {Names(members)}, which is renamed and not deleted" },
-        CanLock && facts.RespondingClusterId is null);
+    public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
+    {
+        string description = $"Move the data of {Names(members)} aside, so that a restore is allowed.";
+        Proposal uninstall = OnMembers(description, "Uninstall-EtcdMember", Stop, members)
+            with { DataLoss = $"the data of {Names(members)}, which is renamed and not deleted" };
+
+        // The guard cannot confirm that the quorum is already lost if no member answers.
+        return Require(
+            facts.AreAllAwaitingFirstQuorum ? uninstall.With("AllowQuorumLoss", true) : uninstall,
+            CanLock && facts.RespondingClusterId is null);
+    }
 
     /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>
     /// <param name="address">The member's new address or a <see cref="Placeholder"/>; null to keep the host.</param>

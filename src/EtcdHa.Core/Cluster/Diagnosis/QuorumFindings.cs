@@ -126,7 +126,7 @@ internal static class QuorumFindings
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
         bool isSilent = intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null);
-        return isSilent && !facts.IsThroughSsh
+        return isSilent && !facts.AreAllAwaitingFirstQuorum && !facts.IsThroughSsh
             ? new Proposal("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster")
                 .With("ThroughSsh", true)
             : Proposals.Manual(

@@ -125,6 +125,14 @@ internal sealed record StatusFacts
     public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
         .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
 
+    /// <summary>
+    /// Whether every running member accepts TCP connections, but completes no TLS handshake. etcd behaves like this from its start until it
+    /// first has a quorum. False if no member is running.
+    /// </summary>
+    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
+        && running.All(host => Health.Any(
+            h => h.Member?.Name == host.Member.Name && h.Error.StartsWith(ConnectionFault.HandshakeTooLate, StringComparison.Ordinal)));
+
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
     public IEnumerable<InspectedHost> OwnHosts => Cluster.Hosts.Where(h => Cluster.RoleOf(h) != HostRole.Foreign);
 

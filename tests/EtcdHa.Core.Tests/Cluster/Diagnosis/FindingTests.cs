@@ -39,6 +39,26 @@ public sealed class FindingTests
             Details = Healthy.Details.ToDictionary(d => d.Key, d => new HostDetails { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 }),
         }).State);
 
+    [Theory]
+    [InlineData("context deadline exceeded", true)]
+    [InlineData("context deadline exceeded (TLS handshake) (etcd's log: Health check error)", false)]
+    public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(string error, bool isUnreachable)
+    {
+        StatusFacts running = WithHealth(Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, Error = error });
+        EtcdQuorum silent = running.Quorum with
+        {
+            IsMemberListKnown = false,
+            Members = [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
+        };
+
+        EtcdClusterStatus status = ClusterStatus.Of(new(running.View with { Quorum = silent, Leader = null }, running.Cluster));
+
+        Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
+        Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-AllowQuorumLoss")));
+
+        bool Advises(string text) => status.NextSteps.Any(step => step.Command?.Contains(text, StringComparison.Ordinal) == true);
+    }
+
     [Fact]
     public void A_host_that_cannot_be_inspected_is_not_Ok_and_the_error_is_quoted()
     {
