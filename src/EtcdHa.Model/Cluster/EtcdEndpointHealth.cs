@@ -129,6 +129,9 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public string StatusError { get; init; } = "";
 
+    /// <summary>Whether the member accepted the TCP connection, but did not complete the TLS handshake in time.</summary>
+    internal bool HasHandshakeTimedOut { get; init; }
+
     /// <summary>Returns the endpoint followed by <c>healthy</c> or the error.</summary>
     public override string ToString() => $"{Endpoint}: {(Healthy ? "healthy" : Error)}";
 }

@@ -130,8 +130,7 @@ internal sealed record StatusFacts
     /// first has a quorum. False if no member is running.
     /// </summary>
     public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
-        && running.All(host => Health.Any(
-            h => h.Member?.Name == host.Member.Name && h.Error.StartsWith(ConnectionFault.HandshakeTooLate, StringComparison.Ordinal)));
+        && running.All(host => Health.Any(h => h.Member?.Name == host.Member.Name && h.HasHandshakeTimedOut));
 
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
     public IEnumerable<InspectedHost> OwnHosts => Cluster.Hosts.Where(h => Cluster.RoleOf(h) != HostRole.Foreign);

@@ -14,9 +14,6 @@ internal static partial class ConnectionFault
     /// <summary>The error message that etcdctl prints for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
 
-    /// <summary>The error message if the member accepted the TCP connection, but did not complete the TLS handshake in time.</summary>
-    public const string HandshakeTooLate = $"{TooLate} (TLS handshake)";
-
     /// <summary>Returns the error text for a failed DNS lookup.</summary>
     public static string OfLookup(Exception error, string host) => error switch
     {
@@ -63,7 +60,7 @@ internal static partial class ConnectionFault
         string message = failure switch
         {
             _ when fault is not null => $"server refused the client certificate{alert}: the certificate {fault}",
-            TlsFailure.TimedOut => HandshakeTooLate,
+            TlsFailure.TimedOut => $"{TooLate} (TLS handshake)",
             TlsFailure.NotTls => "server did not answer with TLS",
             TlsFailure.CertificateRefused when credentials is null => $"server requires a client certificate{alert}",
             TlsFailure.CertificateRefused => $"server refused the client certificate{alert}",

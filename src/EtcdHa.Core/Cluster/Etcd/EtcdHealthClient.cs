@@ -68,7 +68,12 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         catch (EtcdConnectionException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return row with { Took = Stopwatch.GetElapsedTime(start), Error = error.Message };
+            return row with
+            {
+                Took = Stopwatch.GetElapsedTime(start),
+                Error = error.Message,
+                HasHandshakeTimedOut = error.Tls == TlsFailure.TimedOut,
+            };
         }
     }
 

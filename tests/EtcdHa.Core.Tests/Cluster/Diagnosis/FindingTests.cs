@@ -40,11 +40,12 @@ public sealed class FindingTests
         }).State);
 
     [Theory]
-    [InlineData("context deadline exceeded", true)]
-    [InlineData("context deadline exceeded (TLS handshake) (etcd's log: Health check error)", false)]
-    public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(string error, bool isUnreachable)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(bool isUnreachable)
     {
-        StatusFacts running = WithHealth(Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, Error = error });
+        StatusFacts running = WithHealth(
+            Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, HasHandshakeTimedOut = !isUnreachable });
         EtcdQuorum silent = running.Quorum with
         {
             IsMemberListKnown = false,

@@ -53,6 +53,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
         EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
         Assert.Equal("context deadline exceeded (TLS handshake)", row.Error);
+        Assert.True(row.HasHandshakeTimedOut);
     }
 
     [Integration]
