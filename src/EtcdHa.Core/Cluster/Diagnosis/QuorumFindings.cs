@@ -126,7 +126,14 @@ internal static class QuorumFindings
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
         bool isSilent = intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null);
-        return isSilent && !facts.AreAllAwaitingFirstQuorum && !facts.IsThroughSsh
+        if (facts.AreAllAwaitingFirstQuorum)
+        {
+            return Proposals.Manual(
+                "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, and "
+                + "read etcd's log. A member that was removed from the cluster does not count toward the quorum.", members);
+        }
+
+        return isSilent && !facts.IsThroughSsh
             ? new Proposal("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster")
                 .With("ThroughSsh", true)
             : Proposals.Manual(

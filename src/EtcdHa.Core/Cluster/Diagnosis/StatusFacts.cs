@@ -24,6 +24,12 @@ internal sealed record HostDetails
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
 
+    /// <summary>
+    /// Whether etcd accepts TCP connections from its own host, but completes no TLS handshake. etcd behaves like this from its start until
+    /// it first has a quorum. A handshake from the workstation does not count, because a network fault can make it time out too.
+    /// </summary>
+    public bool IsAwaitingFirstQuorum { get; init; }
+
     /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
     public EtcdRunJournal? LockHolder { get; init; }
 }
@@ -125,12 +131,9 @@ internal sealed record StatusFacts
     public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
         .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
 
-    /// <summary>
-    /// Whether every running member accepts TCP connections, but completes no TLS handshake. etcd behaves like this from its start until it
-    /// first has a quorum. False if no member is running.
-    /// </summary>
+    /// <summary>Whether every running member waits for its first quorum. False if no member is running.</summary>
     public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
-        && running.All(host => Health.Any(h => h.Member?.Name == host.Member.Name && h.HasHandshakeTimedOut));
+        && running.All(host => DetailsOf(host.Member).IsAwaitingFirstQuorum);
 
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
     public IEnumerable<InspectedHost> OwnHosts => Cluster.Hosts.Where(h => Cluster.RoleOf(h) != HostRole.Foreign);

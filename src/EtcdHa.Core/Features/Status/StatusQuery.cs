@@ -75,15 +75,17 @@ internal sealed class StatusQuery : IAsyncDisposable
         StatusFacts first = new(view, reader.WithStagingFolder((await inspecting).OfType<InspectedHost>()));
         Task<ClusterFacts> history = OrAsync(reader.WithHistoryAsync(first.Cluster, limit.Token), _ => first.Cluster);
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(first, limit.Token);
+        Task<IReadOnlyList<EtcdEndpointHealth>> local = OrAsync(CheckFromHostsAsync(first, limit.Token), _ => []);
         await Task.WhenAll(
-            [history, comparison, .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false))]);
+            [history, comparison, local, .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false))]);
         cancellationToken.ThrowIfCancellationRequested();
+        HashSet<string> awaiting = [.. (await local).Where(row => row.HasHandshakeTimedOut).Select(row => row.Member!.Name)];
         return new(view, await history)
         {
             AreHostsSkipped = _options.SkipsHosts,
             IsThroughSsh = Route != EtcdRoute.Direct,
             HostErrors = _hostErrors,
-            Details = _details,
+            Details = _details.ToDictionary(d => d.Key, d => d.Value with { IsAwaitingFirstQuorum = awaiting.Contains(d.Key) }),
             Comparison = await comparison,
             ForcingNewCluster = await forcing,
             CertificateNotAfter = await expiry,
@@ -114,11 +116,26 @@ internal sealed class StatusQuery : IAsyncDisposable
         }
     }
 
-    private EtcdClusterClient NewClient() => new(
+    private EtcdClusterClient NewClient() => NewClient(Route);
+
+    private EtcdClusterClient NewClient(EtcdRoute route) => new(
         new HealthProbe(
-            new EtcdHealthClient(), Route == EtcdRoute.Direct ? null : _ssh.Connector, _ssh.Targets,
-            directFirst: Route == EtcdRoute.DirectThenSsh),
-        _options.SkipsHosts && Route == EtcdRoute.Direct ? null : _hosts, _stagingPath, _options.MemberTimeout);
+            new EtcdHealthClient(), route == EtcdRoute.Direct ? null : _ssh.Connector, _ssh.Targets,
+            directFirst: route == EtcdRoute.DirectThenSsh),
+        _options.SkipsHosts && route == EtcdRoute.Direct ? null : _hosts, _stagingPath, _options.MemberTimeout);
+
+    // If no member is healthy and a TLS handshake timed out, repeats the health check from the members' own hosts. The result tells members
+    // that wait for a quorum from a network fault between the workstation and the hosts.
+    private async Task<IReadOnlyList<EtcdEndpointHealth>> CheckFromHostsAsync(StatusFacts facts, CancellationToken cancellationToken)
+    {
+        if (_options.SkipsHosts || facts.RespondingClusterId is not null || !facts.Health.Any(row => row.HasHandshakeTimedOut))
+        {
+            return [];
+        }
+
+        await using EtcdClusterClient tunneled = NewClient(EtcdRoute.Ssh);
+        return await tunneled.CheckAsync(_topology, cancellationToken);
+    }
 
     private Task<ClusterView> ObserveAsync(CancellationToken cancellationToken) => OrAsync(
         new ClusterObserver(_topology, _etcd, _options.SkipsHosts ? null : _hosts, _clock, _options.HostTimeout)

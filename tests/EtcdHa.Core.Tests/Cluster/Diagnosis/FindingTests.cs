@@ -45,14 +45,17 @@ public sealed class FindingTests
     public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(bool isUnreachable)
     {
         StatusFacts running = WithHealth(
-            Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, HasHandshakeTimedOut = !isUnreachable });
+            Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, HasHandshakeTimedOut = true });
         EtcdQuorum silent = running.Quorum with
         {
             IsMemberListKnown = false,
             Members = [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
         };
 
-        EtcdClusterStatus status = ClusterStatus.Of(new(running.View with { Quorum = silent, Leader = null }, running.Cluster));
+        EtcdClusterStatus status = ClusterStatus.Of(new(running.View with { Quorum = silent, Leader = null }, running.Cluster)
+        {
+            Details = Healthy.Details.ToDictionary(d => d.Key, d => d.Value with { IsAwaitingFirstQuorum = !isUnreachable }),
+        });
 
         Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
         Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-AllowQuorumLoss")));

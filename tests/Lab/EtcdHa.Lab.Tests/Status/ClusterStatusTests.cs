@@ -23,6 +23,18 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(1, plugin[1]);
     }
 
+    // Like a path with an MTU problem: the TCP connection opens, but the TLS handshake hangs. Members without a quorum can look the same.
+    [LabFact]
+    public void A_healthy_cluster_whose_TLS_handshakes_are_lost_on_the_way_is_queried_through_SSH_and_not_stopped()
+    {
+        using IDisposable _ = Firewall.Drop("tcp dport 2379 ip length gt 100");
+
+        EtcdClusterStatus status = Assert.Single(Run<EtcdClusterStatus>(Status));
+
+        Assert.DoesNotContain(status.NextSteps, step => step.Parameters.ContainsKey("AllowQuorumLoss"));
+        Assert.Contains(status.NextSteps, step => step.Parameters.ContainsKey("ThroughSsh"));
+    }
+
     [LabFact]
     public void U6_Status_members_and_recovery_options_name_the_replacement_of_a_dead_host()
     {
