@@ -75,7 +75,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     {
         EtcdAccess access = await AccessAsync(topology, cancellationToken);
         DateTimeOffset?[] peers = await Task.WhenAll(
-            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, access, cancellationToken)));
+            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, member, access, cancellationToken)));
         return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
     }
 
@@ -88,6 +88,12 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
             await Task.WhenAll(topology.Members.Select(member => probe.ArgumentsAsync(topology, member, access, cancellationToken)));
         return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
+
+    /// <summary>Checks whether a TLS handshake with a member's peer port succeeds from another member's host. Needs SSH tunnels.</summary>
+    /// <param name="cancellationToken">Limits the wait. The result is false if the member has not answered before cancellation.</param>
+    public async Task<bool> CanReachPeerAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
+        => await probe.PeerCertificateNotAfterAsync(topology, to, from, await AccessAsync(topology, cancellationToken), cancellationToken)
+            is not null;
 
     public void ReloadCredentials()
     {

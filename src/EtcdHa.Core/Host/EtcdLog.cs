@@ -92,7 +92,7 @@ internal static partial class EtcdLog
         Match capnslog = Capnslog().Match(line);
         return capnslog.Success
             ? (capnslog.Groups[1].Value switch { "C" => Level.Fatal, "E" => Level.Error, _ => Level.Other }, line[capnslog.Length..])
-            : (Level.Other, line.Trim());
+            : (GoCrash().IsMatch(line) ? Level.Fatal : Level.Other, line.Trim());
     }
 
     // Returns the string properties of a JSON object; null if the line is not a JSON object or is truncated.
@@ -124,6 +124,10 @@ internal static partial class EtcdLog
     // text.
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
+
+    // Matches the line with which the Go runtime reports a crash. A stack trace follows it.
+    [GeneratedRegex("^(panic|fatal error): ")]
+    private static partial Regex GoCrash();
 
     // Matches the prefix of a line in etcd's older log format (github.com/coreos/pkg/capnslog), such as "2019-06-11 12:03:35.456789 C |
     // package: text".

@@ -46,6 +46,12 @@ internal sealed record HostEtcd(
     /// <summary>The member ID and cluster ID in the data directory; null if there is no data or the IDs cannot be read.</summary>
     public WalMetadata? DataIds { get; init; }
 
+    /// <summary>Whether the database or the write-ahead log is missing from the topology's data directory.</summary>
+    public bool LacksDataFiles { get; init; }
+
+    /// <summary>Whether the kubelet service is disabled, so that it does not start at boot.</summary>
+    public bool IsKubeletDisabled { get; init; }
+
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
     /// <summary>Whether the manifest is in place but etcd is not running, which usually means that etcd crashed.</summary>
@@ -102,6 +108,7 @@ internal sealed record HostEtcd(
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
+        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
         HostQuery<ManifestVolumes> volumes = ManifestVolumes.Query(topology);
         return new("", answer => new(
             answer.Of(processes),
@@ -111,14 +118,16 @@ internal sealed record HostEtcd(
             DataOwnership.Of(topology, member, answer.Of(data)))
         {
             Stopped = answer.Of(StoppedQuery),
+            IsKubeletDisabled = answer.State.Units[MemberSteps.KubeletUnit].UnitFileState == "disabled",
             DataIds = answer.Of(data).Metadata,
+            LacksDataFiles = answer.Of(size) is null || answer.Of(data).WrittenAt is null,
             Volumes = answer.Of(volumes),
             MissingMount = answer.Of(data).MissingMount,
             Kubeconfig = answer.Of(KubernetesNode.KubeconfigQuery),
         })
         {
             Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
-            Needs = [ManifestQuery, processes, data, volumes, KubernetesNode.KubeconfigQuery],
+            Needs = [ManifestQuery, processes, data, size, volumes, KubernetesNode.KubeconfigQuery],
         };
     }
 

@@ -21,6 +21,9 @@ public enum EtcdFindingId
     /// <summary>The healthy members report different leaders or Raft terms.</summary>
     LeaderUnstable,
 
+    /// <summary>Two healthy members have no connection to each other, so the cluster may not tolerate the loss of its leader.</summary>
+    PeersDisconnected,
+
     /// <summary>A restore was interrupted or is still running.</summary>
     RestoreUnfinished,
 
@@ -81,7 +84,7 @@ public enum EtcdFindingId
     /// <summary>The file system of the data directory is full or almost full.</summary>
     DiskSpaceLow,
 
-    /// <summary>The kubelet is not running, so etcd would not be restarted after a failure.</summary>
+    /// <summary>The kubelet is not running or does not start at boot, so etcd would not be restarted after a failure.</summary>
     KubeletDown,
 
     /// <summary>A setting endangers the data or the security of the cluster, such as <c>--force-new-cluster</c>.</summary>
@@ -93,7 +96,7 @@ public enum EtcdFindingId
     /// <summary>A certificate has expired.</summary>
     CertificateExpired,
 
-    /// <summary>The etcd client certificate of an API server is missing, invalid or not protected.</summary>
+    /// <summary>A certificate or key of a member or an API server is missing or invalid, or an API server's key is not protected.</summary>
     CertificateInvalid,
 
     /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>

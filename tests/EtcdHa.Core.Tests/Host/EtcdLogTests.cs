@@ -40,6 +40,12 @@ public sealed class EtcdLogTests
     public void What_is_wrong_with_a_flag_counts_and_not_the_usage_text_after_it()
         => Assert.Equal("flag provided but not defined: -no-such", Of("flag provided but not defined: -no-such", "Usage:", "  etcd grpc-proxy", "    Run the stateless etcd v3 gRPC L7 reverse proxy."));
 
+    [Theory]
+    [InlineData("panic: invalid freelist page: 0, page type is unknown<00>")]
+    [InlineData("fatal error: fault")]
+    public void A_crash_is_explained_by_its_error_and_not_by_the_stack_trace(string error)
+        => Assert.Equal(error, Of(Chatter, error, "goroutine 1 [running]:", "\tgo.etcd.io/bbolt/db.go:323 +0x1a5"));
+
     [Fact]
     public void Lines_that_were_cut_or_are_no_log_do_no_harm()
     {

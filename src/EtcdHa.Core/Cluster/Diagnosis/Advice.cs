@@ -9,6 +9,9 @@ internal sealed class Advice(StatusFacts facts)
 
     public Proposals Commands { get; } = new(facts);
 
+    /// <summary>Removes the end of an error message that makes sense only if a command was refused.</summary>
+    public static string AsEvidence(string text) => text.Replace(" Nothing was changed.", "", StringComparison.Ordinal).TrimEnd('.');
+
     /// <param name="member">The affected member or host; null for the whole cluster.</param>
     /// <param name="proposals">The possible actions, with the one that loses the least data first.</param>
     public EtcdFinding Finding(
@@ -17,7 +20,7 @@ internal sealed class Advice(StatusFacts facts)
             Id = id,
             Severity = severity,
             Member = member,
-            Evidence = evidence.TrimEnd('.'),
+            Evidence = AsEvidence(evidence),
             Runbook = Runbooks.For(id),
             Actions =
             [

@@ -47,6 +47,40 @@ internal static class CertificateFindings
         }
     }
 
+    /// <summary>Finds the certificate and key files with which etcd cannot start. A running etcd may keep working without them.</summary>
+    public static IEnumerable<EtcdFinding> OfFiles(Advice advice)
+    {
+        foreach (InspectedHost host in advice.Facts.Cluster.Members)
+        {
+            (string Name, string Text)[] problems =
+            [
+                .. from file in advice.Facts.DetailsOf(host.Member).CertificateFiles
+                   from problem in file.Findings
+                   where problem.State
+                       is EtcdCertificateState.Missing or EtcdCertificateState.Unreadable or EtcdCertificateState.KeyMismatch
+                   select (file.Name, $"{file.Path}: {problem.Text}"),
+            ];
+            if (problems.Length == 0)
+            {
+                continue;
+            }
+
+            // A renewal does not replace the CA, and does not correct a wrong path in the manifest.
+            bool canRenew = advice.Facts.Cluster.Staged.HasCaKey && problems.All(p => p.Name != KubeadmCertificates.CaName)
+                && !MemberFindings.CanResetManifest(advice, host);
+            Proposal renew = advice.Commands.OnMembers(
+                $"Issue new certificates for {host.Member}.", RenewCmdlet, ClusterOperation.RenewCertificates, host.Member);
+            Proposal install = advice.Commands.InstallManifest(host.Member)
+                with { Description = $"Install the files of {host.Member} again. etcd keeps its data." };
+            yield return advice.Finding(
+                CertificateInvalid, Warning, host.Member.Name,
+                $"etcd cannot start with its certificate files ({string.Join("; ", problems.Select(p => p.Text))})",
+                advice.FirstAllowed(
+                    Proposals.Require(renew, canRenew), install,
+                    Proposals.Manual($"Restore the certificate files of {host.Member} from a backup.", host.Member)));
+        }
+    }
+
     public static IEnumerable<EtcdFinding> OfControlPlane(Advice advice) =>
         from host in advice.Facts.ControlPlane
         from certificate in host.Certificates

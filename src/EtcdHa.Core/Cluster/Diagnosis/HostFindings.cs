@@ -78,6 +78,13 @@ internal static class HostFindings
                     advice.Commands.StartKubelet(member), Proposals.Manual($"Run 'systemctl start kubelet' on {member}.", member)));
         }
 
+        if (host.Etcd is { IsKubeletDisabled: true, Manifest: not null })
+        {
+            yield return advice.Finding(
+                KubeletDown, Warning, member.Name, "the kubelet is disabled, so etcd would not start after a reboot",
+                Proposals.Manual($"Run 'systemctl enable kubelet' on {member}.", member));
+        }
+
         EtcdCommandLine? settings = host.Etcd.Settings;
         foreach ((string flag, bool value, string consequence) in DangerousFlags.Where(d => settings?.Switch(d.Flag) == d.Value))
         {

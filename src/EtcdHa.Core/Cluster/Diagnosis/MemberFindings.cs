@@ -6,7 +6,7 @@ using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Diagnoses each member that is not a healthy voter.</summary>
+/// <summary>Diagnoses each member that is not a healthy voter, or that has lost its data while it runs.</summary>
 internal static class MemberFindings
 {
     /// <summary>
@@ -26,6 +26,11 @@ internal static class MemberFindings
             MemberUnreachable, Warning, m.Name, advice.Facts.StatusOf(m).Reason,
             advice.Facts.AreHostsSkipped ? [] : [Proposals.Reconnect(m)]));
 
+    /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
+    public static bool CanResetManifest(Advice advice, InspectedHost host)
+        => advice.Facts.DetailsOf(host.Member).HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
+            && advice.IsAllowed(advice.Commands.InstallManifest(host.Member));
+
     private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
     {
         (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
@@ -33,7 +38,12 @@ internal static class MemberFindings
         InspectedHost? host = facts.HostOf(member);
         if (status.State == EtcdMemberState.Healthy)
         {
-            return null;
+            return NextStartRule.RunsWithDeletedData(facts.Topology, member, host?.Etcd)
+                ? Finding(
+                    MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDirectory}",
+                    Replace(advice, member, null).Where(p => p.Cmdlet == Proposals.RepairCmdlet && advice.IsAllowed(p)).DefaultIfEmpty(
+                        Proposals.Manual($"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member)))
+                : null;
         }
 
         if (host is not null && facts.IsForeign(member))
@@ -52,6 +62,8 @@ internal static class MemberFindings
             EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
+            EtcdMemberState.Down when facts.DetailsOf(member).HasExitedWithEditedManifest
+                => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
             EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed => Finding(
                 MemberNotJoined, status.Reason,
@@ -102,18 +114,25 @@ internal static class MemberFindings
     {
         (Proposals commands, EtcdMember member) = (advice.Commands, host.Member);
         Proposal start = host.Etcd.Own.Count > 0 ? Investigate(advice.Facts, member)
-            : !host.IsInstalled ? commands.InstallManifest(member)
+            : !host.IsInstalled || CanResetManifest(advice, host) ? commands.InstallManifest(member)
             : !host.Etcd.IsKubeletRunning ? commands.StartKubelet(member)
             : commands.Start(member);
         IEnumerable<Proposal> replace = Replace(advice, member, null);
+        bool hangs = host.Etcd.Own.Count > 0 && advice.Facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
         return !advice.IsAllowed(start) ? advice.FirstAllowed([start, .. replace])
             : host.Etcd.Stopped is not null ? [start]
-            : [start, .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged"))];
+            :
+            [
+                start,
+                Proposals.Require(commands.Restart(member), hangs).If(ProblemPersists, $"If {member} still does not respond"),
+                .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
+            ];
     }
 
     private static Proposal Investigate(StatusFacts facts, EtcdMember member) => Proposals.Manual(
         facts.View.Find(member)?.Health?.MemberId is null
             ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
+                + (facts.IsThroughSsh ? "" : " To rule out the network of this computer, use -ThroughSsh.")
             : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.",
         member);
 

@@ -32,7 +32,10 @@ internal static class MemberStatuses
     {
         HostEtcd? host = member is null ? null : view.Hosts.GetValueOrDefault(member.Name);
         EtcdDataOwner? data = host is null ? null : OwnerOf(host, entry?.Id, view.Quorum.ClusterId);
-        EtcdMemberState state = StateOf(member, entry, host, data, log);
+
+        // If the manifest points to another directory, etcd's log says nothing about the member's data.
+        bool isLogRelevant = host is null || NextStartRule.OtherDirectory(view.Quorum.Topology, host) is null;
+        EtcdMemberState state = StateOf(member, entry, host, data, isLogRelevant ? log : "");
         EtcdHostException? danger = null;
         if (member is not null && host is not null)
         {
@@ -68,7 +71,7 @@ internal static class MemberStatuses
             },
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
-            Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
+            Reason = danger is null ? ReasonOf(state, entry, host, log) : Advice.AsEvidence(danger.Message),
         };
     }
 

@@ -63,6 +63,11 @@ internal static class NotCheckedFindings
             yield return $"{HostChecks}, because -SkipHostCheck was specified";
         }
 
+        if (facts.Links.Any(link => link.IsConnected is null))
+        {
+            yield return "the connections between the followers were not checked, because SSH tunnels to the peer port failed";
+        }
+
         if (facts.Comparison.Count == 0)
         {
             yield return "the members' data was not compared, because "

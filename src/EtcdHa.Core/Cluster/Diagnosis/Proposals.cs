@@ -14,6 +14,7 @@ internal sealed class Proposals(StatusFacts facts)
     public const string ImportCmdlet = "Import-EtcdCluster";
     public const string RepairCmdlet = "Repair-EtcdMember";
     public const string RestoreCmdlet = "Restore-EtcdCluster";
+    public const string UninstallCmdlet = "Uninstall-EtcdMember";
 
     /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
     public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(facts.CanChange), Topology.Members.Count);
@@ -84,6 +85,11 @@ internal sealed class Proposals(StatusFacts facts)
             : start;
     }
 
+    public Proposal Restart(EtcdMember member) => Require(
+        OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", Operate, member),
+        CanLock && !NextStartRule.Refusals(facts.View, [member], NextStartRule.Refusal).Any()
+            && IsAllowed(new(EtcdQuorumStep.Restart, member)));
+
     public Proposal StartKubelet(params IReadOnlyList<EtcdMember> members) => Require(
         OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", ConfigureKubelet, members),
         CanLock && members.All(CanRestart));
@@ -95,19 +101,28 @@ internal sealed class Proposals(StatusFacts facts)
             OnMembers($"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", Install, members),
             HasCa && CanLock && members.All(m => CanRestart(m)
                 && facts.HostOf(m)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember }));
+        if (members.Any(m => facts.DetailsOf(m).HasExitedWithEditedManifest))
+        {
+            install = install with { DataLoss = "edits to the manifest that are not in the topology" };
+        }
+
         return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
     }
 
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
     {
         string description = $"Move the data of {Names(members)} aside, so that a restore is allowed.";
-        Proposal uninstall = OnMembers(description, "Uninstall-EtcdMember", Stop, members)
+        Proposal uninstall = OnMembers(description, UninstallCmdlet, Stop, members)
             with { DataLoss = $"the data of {Names(members)}, which is renamed and not deleted" };
 
-        // The guard cannot confirm that the quorum is already lost if no member answers.
+        // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the
+        // silent members do not answer on their own hosts either.
+        bool isConfirmed = facts.Quorum.HasQuorum == false && !facts.AreAllAwaitingFirstQuorum;
+        bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || facts.DetailsOf(h.Member).IsAwaitingFirstQuorum
+            || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
         return Require(
-            facts.AreAllAwaitingFirstQuorum ? uninstall.With("AllowQuorumLoss", true) : uninstall,
-            CanLock && facts.RespondingClusterId is null);
+            isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true),
+            CanLock && facts.RespondingClusterId is null && (isConfirmed || isNoneServing));
     }
 
     /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>

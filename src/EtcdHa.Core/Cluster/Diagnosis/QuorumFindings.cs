@@ -56,6 +56,14 @@ internal static class QuorumFindings
         }
     }
 
+    public static IEnumerable<EtcdFinding> OfConnections(Advice advice) =>
+        from link in advice.Facts.Links
+        where link.IsConnected == false
+        select advice.Finding(
+            PeersDisconnected, Warning, null,
+            $"{link.One} and {link.Other} cannot reach each other, so the cluster may lose its quorum if the leader fails",
+            Proposals.Manual($"Allow connections between {link.One} and {link.Other} on the peer port.", link.One, link.Other));
+
     public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
     {
         StatusFacts facts = advice.Facts;
@@ -97,11 +105,18 @@ internal static class QuorumFindings
             return [.. reconnect, .. RestoreAdvice.Of(advice)];
         }
 
+        // The cluster may be healthy, and only this computer may be unable to reach it.
+        if (!facts.IsThroughSsh && !facts.AreAllAwaitingFirstQuorum
+            && intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null))
+        {
+            Proposal query = new("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster");
+            return [query.With("ThroughSsh", true), .. reconnect];
+        }
+
         Proposal[] start = [.. advice.Allowed(Start(advice, intact))];
         return
         [
-            .. start,
-            .. start.Length == 0 ? [Investigate(facts, intact)] : Array.Empty<Proposal>(),
+            .. start.Length > 0 ? start : [Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
             .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
                 p => p.If(EtcdActionCondition.ProblemPersists, "If the members cannot regain the quorum")),
@@ -115,29 +130,32 @@ internal static class QuorumFindings
         EtcdMember[] Down(Func<InspectedHost, bool> filter)
             => [.. intact.Where(h => h.Etcd.Own.Count == 0 && filter(h)).Select(h => h.Member)];
 
-        EtcdMember[] withoutKubelet = Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false });
-        yield return advice.Commands.StartKubelet(withoutKubelet);
-        yield return advice.Commands.Start(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: true }));
-        yield return advice.Commands.InstallManifest(Down(h => !h.IsInstalled));
+        bool NeedsManifest(InspectedHost host) => !host.IsInstalled || MemberFindings.CanResetManifest(advice, host);
+
+        yield return advice.Commands.StartKubelet(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false }));
+        yield return advice.Commands.Start(Down(h => h.Etcd.IsKubeletRunning && !NeedsManifest(h)));
+        yield return advice.Commands.InstallManifest(Down(NeedsManifest));
     }
 
     // Returns what to check if enough members have their data, but no command can start any more of them.
     private static Proposal Investigate(StatusFacts facts, InspectedHost[] intact)
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
-        bool isSilent = intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null);
-        if (facts.AreAllAwaitingFirstQuorum)
-        {
-            return Proposals.Manual(
-                "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, and "
-                + "read etcd's log. A member that was removed from the cluster does not count toward the quorum.", members);
-        }
-
-        return isSilent && !facts.IsThroughSsh
-            ? new Proposal("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster")
-                .With("ThroughSsh", true)
-            : Proposals.Manual(
-                $"The data of {Proposals.Names(members)} is enough for a quorum. Fix the problems that are listed for these members, "
-                + "and check that their hosts can reach each other on the peer port.", members);
+        return Proposals.Manual(
+            facts.AreAllAwaitingFirstQuorum
+                ? "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, "
+                    + "and read etcd's log. A member that was removed from the cluster does not count toward the quorum."
+                : $"The data of {Proposals.Names(members)} is enough for a quorum. Fix the problems that are listed for these members, "
+                    + "and check that their hosts can reach each other on the peer port.",
+            members);
     }
+
+    // Restart-EtcdMember is refused here, because the quorum guard cannot tell whether a member that does not respond is serving clients.
+    private static IEnumerable<Proposal> EndHanging(StatusFacts facts, InspectedHost[] intact) =>
+        from host in intact
+        where facts.DetailsOf(host.Member).IsAwaitingFirstQuorum
+            && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }
+            && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
+        select Proposals.Manual($"Run 'kill -KILL {host.Etcd.Own[0].Id}' on its host. The kubelet starts etcd again.", host.Member)
+            .If(EtcdActionCondition.ProblemPersists, $"If {host.Member} still does not respond");
 }

@@ -50,7 +50,11 @@ internal static class RestoreAdvice
 
         // A restore is refused while a majority of the hosts have data of the same cluster. If that data has a different cluster ID than
         // the topology and is the newest data, the cluster was restored from another workstation.
-        InspectedHost[] blocking = [.. advice.Commands.BlockingRestore().OrderBy(h => Position(facts, h))];
+        InspectedHost[] blocking =
+        [
+            .. advice.Commands.BlockingRestore().OrderBy(h => Position(facts, h))
+                .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
+        ];
         return blocking.Length == 0 ? null
             : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.TrustsStagedCa(blocking[^1]) == true
                 && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()

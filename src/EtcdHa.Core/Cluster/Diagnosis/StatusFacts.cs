@@ -18,6 +18,12 @@ internal sealed record HostDetails
     /// <summary>The last write time of the write-ahead log, by the host's clock.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
+    /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
+    public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
+
+    /// <summary>Whether etcd is not running, and its manifest is invalid or differs from the one that the topology describes.</summary>
+    public bool HasExitedWithEditedManifest { get; init; }
+
     /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
     public string Log { get; init; } = "";
 
@@ -26,7 +32,8 @@ internal sealed record HostDetails
 
     /// <summary>
     /// Whether etcd accepts TCP connections from its own host, but completes no TLS handshake. etcd behaves like this from its start until
-    /// it first has a quorum. A handshake from the workstation does not count, because a network fault can make it time out too.
+    /// it first has a quorum, and when it hangs. A handshake from the workstation does not count, because a network fault can make it time
+    /// out too.
     /// </summary>
     public bool IsAwaitingFirstQuorum { get; init; }
 
@@ -38,6 +45,10 @@ internal sealed record HostDetails
 /// <param name="Host">The host, as the topology lists it.</param>
 /// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
 internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null);
+
+/// <summary>Whether at least one of two members can reach the other on the peer port.</summary>
+/// <param name="IsConnected">Null if the connection could not be tested.</param>
+internal sealed record PeerLink(EtcdMember One, EtcdMember Other, bool? IsConnected);
 
 /// <summary>Everything that was observed about a cluster. This is the only input of <see cref="ClusterDiagnosis"/>.</summary>
 internal sealed record StatusFacts
@@ -97,6 +108,9 @@ internal sealed record StatusFacts
 
     /// <summary>The comparison of the members' data hashes; empty if the data was not compared.</summary>
     public IReadOnlyList<EtcdDataComparison> Comparison { get; init; } = [];
+
+    /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
+    public IReadOnlyList<PeerLink> Links { get; init; } = [];
 
     /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
     public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];

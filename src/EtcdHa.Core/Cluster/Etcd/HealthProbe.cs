@@ -158,14 +158,15 @@ internal sealed class HealthProbe(
     /// Returns the expiry time of the certificate on a member's peer port; null if the member presents no certificate before
     /// <paramref name="cancellationToken"/> is canceled.
     /// </summary>
+    /// <param name="via">The member from whose host an SSH tunnel connects to the peer port.</param>
     public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
-        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
+        EtcdTopology topology, EtcdMember member, EtcdMember via, EtcdAccess access, CancellationToken cancellationToken)
     {
         try
         {
             string pem = await CallAsync(
                 topology,
-                member,
+                via,
                 endpoint => ServedCertificate.ReadAsync(
                     new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, cancellationToken),
                 cancellationToken);

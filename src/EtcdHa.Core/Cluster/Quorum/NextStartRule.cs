@@ -40,6 +40,10 @@ internal static class NextStartRule
     public static EtcdHostException? DataUnavailable(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => DataElsewhere(hostName, topology, member, host) ?? NotMounted(hostName, topology, member, host);
 
+    /// <summary>Checks whether etcd is running with files that were deleted. It keeps working, but has no data at its next start.</summary>
+    public static bool RunsWithDeletedData(EtcdTopology topology, EtcdMember member, HostEtcd? host)
+        => host is { Own.Count: > 0, LacksDataFiles: true } && DataUnavailable(member.Name, topology, member, host) is null;
+
     /// <summary>
     /// Checks whether a member can safely be uninstalled. Returns an error if the host is a Kubernetes node, or if the member's data is
     /// outside the topology's data directory.
@@ -114,9 +118,11 @@ internal static class NextStartRule
         };
     }
 
-    // Returns the data directory that etcd will use at its next start, if that is not the topology's data directory; otherwise null. A path
-    // that contains a variable is ignored, because the variable's value is known only when etcd runs.
-    private static string? OtherDirectory(EtcdTopology topology, HostEtcd host)
+    /// <summary>
+    /// Returns the data directory that etcd will use at its next start, if that is not the topology's data directory; otherwise null. A
+    /// path that contains a variable is ignored, because the variable's value is known only when etcd runs.
+    /// </summary>
+    public static string? OtherDirectory(EtcdTopology topology, HostEtcd host)
         => host.NextStart?["data-dir"] is { } next && next != topology.DataDirectory && !host.Volumes.Same.Contains(next)
             && !next.Contains('$', StringComparison.Ordinal) ? next : null;
 

@@ -73,7 +73,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         string names = string.Join(", ", unhealthy.Select(m => m.Name));
         if (view.Quorum.HasQuorum != true)
         {
-            Context.Events.Warning($"etcd is running on {names}, but the cluster has no quorum yet. "
+            Context.Events.Warning($"The manifest is in place on {names}, but the cluster has no quorum yet. "
                 + $"For the next step, run: {CommandText.For(Topology, "Get-EtcdCluster")}");
             return;
         }

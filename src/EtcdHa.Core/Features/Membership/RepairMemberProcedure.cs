@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Features.Membership;
 /// <param name="Listed">The member's entry in etcd's member list, or null if it has none.</param>
 internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembership Joining, EtcdQuorumMember? Listed)
 {
-    /// <summary>Whether the member is healthy but its data differs from the majority's.</summary>
-    public bool HasDivergedData { get; init; }
+    /// <summary>What is wrong with the data of a healthy member; null if the member is unhealthy or its data is intact.</summary>
+    public string? DataFault { get; init; }
 
     /// <summary>
     /// Whether an earlier, interrupted repair has already started the replacement member. If true, only the remaining steps of joining the
@@ -59,7 +59,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             {
                 Preconditions = [removed.RequireSafeRemovalAsync, removed.RequireQuorumWithoutAsync],
                 Pending = Change.OnCluster($"remove member {state.Listed?.Id}"),
-                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: !state.HasDivergedData, token),
+                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: state.DataFault is null, token),
                 IsPointOfNoReturn = true,
             }.When(state.Listed?.Id is not null),
             leaving.ClearHost("clear-old-host", isForGood: true).When(state.ChangesHost),
@@ -123,12 +123,11 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ClusterMembership joining = For(desired, repaired);
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
-        // Refuse to repair a healthy member, with two exceptions. One is a member whose data differs from the data of the other members.
-        // The other is a member whose earlier repair was interrupted after the member became a voter; the remaining steps of that repair
-        // must still run.
+        // Refuse to repair a healthy member, unless its data was deleted or differs from the data of the other members. Another exception
+        // is a member whose earlier repair was interrupted after it became a voter; the remaining steps of that repair must still run.
         bool isHealthy = old is { ServingState: EtcdServingState.Serving };
-        bool hasOtherData = isHealthy && await HasDivergedDataAsync(cancellationToken);
-        if (isHealthy && !hasOtherData && !(isRecorded && there == old))
+        string? dataFault = isHealthy ? await DataFaultAsync(cancellationToken) : null;
+        if (isHealthy && dataFault is null && !(isRecorded && there == old))
         {
             throw new EtcdClusterException(EtcdError.MemberAlreadyHealthy, member.Name) { Subject = old };
         }
@@ -137,9 +136,9 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         await joining.KeepManifestAsync(joining.Member, isRecorded, cancellationToken);
         return new(For(list.Current, member), joining, old ?? there)
         {
-            HasDivergedData = hasOtherData,
+            DataFault = dataFault,
             HasPassedPreflight = isRecorded && there is { IsLearner: true },
-            IsStarted = there is not null && ClusterView.IsHealthy(there) && !hasOtherData,
+            IsStarted = there is not null && ClusterView.IsHealthy(there) && dataFault is null,
             WithoutCertificates = await MemberCertificatesPhase.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
     }
@@ -153,7 +152,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         string where = state.ChangesHost ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
         string why = state.IsStarted ? "resumed"
             : state.Listed is null ? "the member is missing from etcd's member list"
-            : state.HasDivergedData ? "the member's data differs from the data of the other members"
+            : state.DataFault is { } fault ? fault
             : state.Listed.Reason;
         return $"Replace member {member} ({why}): remove the member from the cluster and add it again{where}. "
             + "Its data directory is renamed, not deleted";
@@ -166,7 +165,14 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         return repaired with { SshTarget = SshTarget ?? repaired.SshTarget };
     }
 
-    private async Task<bool> HasDivergedDataAsync(CancellationToken cancellationToken)
-        => (await DataComparison.CompareAsync(Context.Etcd, await Context.ObserveAsync([], cancellationToken), cancellationToken))
-            .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Inconsistent);
+    private async Task<string?> DataFaultAsync(CancellationToken cancellationToken)
+    {
+        ClusterView view = await Context.ObserveAsync([member], cancellationToken);
+        return NextStartRule.RunsWithDeletedData(Topology, member, view.Hosts.GetValueOrDefault(member.Name))
+                ? "the member's database or write-ahead log was deleted"
+            : (await DataComparison.CompareAsync(Context.Etcd, view, cancellationToken))
+                .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Inconsistent)
+                ? "the member's data differs from the data of the other members"
+            : null;
+    }
 }

@@ -31,6 +31,7 @@ internal static class RecoveryOptions
                 Proposals.RestoreCmdlet
                     => members.Length > 0 ? EtcdRecoveryMethod.RestoreFromMember : EtcdRecoveryMethod.RestoreFromSnapshot,
                 Proposals.RepairCmdlet => EtcdRecoveryMethod.Repair,
+                Proposals.UninstallCmdlet => EtcdRecoveryMethod.PrepareRestore,
                 _ => EtcdRecoveryMethod.Start,
             },
             Description = action.Description,
@@ -80,6 +81,8 @@ internal static class RecoveryOptions
         => facts.HostOf(member) is not { } host
             ? $"the host does not answer ({facts.HostErrors.GetValueOrDefault(member.Name)?.TrimEnd('.')})"
             : NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is { } obstacle ? obstacle.Message
+            : host.Etcd.Data.Owner == EtcdDataOwner.ThisCluster
+                ? $"{facts.Topology.DataDirectory} holds the data of member {host.MemberId} of this cluster"
             : host.Etcd.Data.Text is { Length: > 0 } text ? text
             : "no data";
 }

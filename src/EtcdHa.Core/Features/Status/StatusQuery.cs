@@ -4,10 +4,13 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Transport.Shell;
@@ -16,10 +19,13 @@ namespace EtcdHa.Core.Features.Status;
 
 /// <summary>
 /// Collects the <see cref="StatusFacts"/> of one cluster in two rounds. The first round queries etcd and the hosts in parallel. The second
-/// round compares the data of the healthy members, and reads the logs and databases of the others. Changes nothing.
+/// round compares the data and the connections of the healthy members, and reads the logs and databases of the others. Changes nothing.
 /// </summary>
 internal sealed class StatusQuery : IAsyncDisposable
 {
+    // Older errors in the log of a running etcd are unlikely to explain its current state.
+    private static readonly TimeSpan RecentLog = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<string, HostDetails> _details = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _hostErrors = new(StringComparer.Ordinal);
     private readonly EtcdTopology _topology;
@@ -76,8 +82,12 @@ internal sealed class StatusQuery : IAsyncDisposable
         Task<ClusterFacts> history = OrAsync(reader.WithHistoryAsync(first.Cluster, limit.Token), _ => first.Cluster);
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(first, limit.Token);
         Task<IReadOnlyList<EtcdEndpointHealth>> local = OrAsync(CheckFromHostsAsync(first, limit.Token), _ => []);
+        Task<PeerLink[]> links = CheckLinksAsync(first, limit.Token);
         await Task.WhenAll(
-            [history, comparison, local, .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false))]);
+        [
+            history, comparison, local, links,
+            .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false)),
+        ]);
         cancellationToken.ThrowIfCancellationRequested();
         HashSet<string> awaiting = [.. (await local).Where(row => row.HasHandshakeTimedOut).Select(row => row.Member!.Name)];
         return new(view, await history)
@@ -87,6 +97,7 @@ internal sealed class StatusQuery : IAsyncDisposable
             HostErrors = _hostErrors,
             Details = _details.ToDictionary(d => d.Key, d => d.Value with { IsAwaitingFirstQuorum = awaiting.Contains(d.Key) }),
             Comparison = await comparison,
+            Links = await links,
             ForcingNewCluster = await forcing,
             CertificateNotAfter = await expiry,
             ControlPlane = await controlPlane,
@@ -154,12 +165,15 @@ internal sealed class StatusQuery : IAsyncDisposable
         try
         {
             HostSession session = await _hosts.OpenAsync(member, limit.Token);
-            HostAnswer answer = await session.QueryAsync([host, data, size, free, holder], limit.Token);
+            HostCertificates files = new(new(_clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, _topology, member));
+            (IReadOnlyList<EtcdCertificateStatus> certificates, HostAnswer answer) = await files.OfNextStartAsync(
+                session, [host, data, size, free, holder], reply => reply.Of(host).Etcd.NextStart, limit.Token);
             _details[member.Name] = new()
             {
                 FreeBytes = answer.Of(free),
                 DatabaseSize = answer.Of(size),
                 WrittenAt = answer.Of(data).WrittenAt,
+                CertificateFiles = certificates,
                 LockHolder = _options.IgnoresLocks ? null : answer.Of(holder),
             };
             return answer.Of(host);
@@ -187,13 +201,48 @@ internal sealed class StatusQuery : IAsyncDisposable
             return false;
         }
 
+        TimeSpan? maxAge = host.Etcd.HasExited ? null : RecentLog;
         _details[member.Name] = _details[member.Name] with
         {
-            Log = host.Etcd.MayRun ? await new UnhealthyReasons(_hosts).LogAsync(_topology, member, cancellationToken) : "",
+            HasExitedWithEditedManifest = host.Etcd.HasExited && _topology.ManagedBy == EtcdManager.EtcdHa
+                && (EtcdPod.Parse(host.Etcd.Manifest) is not { } pod
+                    || ManifestDrift.Of(pod, EtcdPod.Parse(EtcdManifest.Write(_topology, member))!).Length > 0),
+            Log = host.Etcd.MayRun ? await new UnhealthyReasons(_hosts).LogAsync(_topology, member, cancellationToken, maxAge) : "",
             Position = _details[member.Name].DatabaseSize is null ? null
                 : await HostDatabase.PositionAsync(_hosts, member, HostDatabase.PathOf(_topology), cancellationToken),
         };
         return true;
+    }
+
+    // A healthy follower is connected to the leader, but may be cut off from the other followers. etcd's metric etcd_network_active_peers
+    // is not used, because etcd 3.5 keeps reporting a peer as active if the packets are dropped.
+    private async Task<PeerLink[]> CheckLinksAsync(StatusFacts facts, CancellationToken cancellationToken)
+    {
+        if (facts.Quorum.Members.FirstOrDefault(m => m.IsLeader)?.Member is not { } leader)
+        {
+            return [];
+        }
+
+        EtcdMember[] followers = [.. facts.OwnHosts.Select(host => host.Member).Where(m => m != leader && facts.IsHealthy(m))];
+        await using EtcdClusterClient tunneled = NewClient(EtcdRoute.Ssh);
+        return await Task.WhenAll(followers.SelectMany((one, i) => followers.Skip(i + 1).Select(
+            async other => new PeerLink(one, other, await ReachesAsync(one, other) ? true : await RecheckAsync(one, other)))));
+
+        // If a follower cannot reach the leader either, the test is at fault: the host may forbid SSH tunnels.
+        async Task<bool?> RecheckAsync(EtcdMember one, EtcdMember other)
+            => await Task.WhenAll(ReachesAsync(other, one), ReachesAsync(one, leader), ReachesAsync(other, leader)) switch
+            {
+                [true, ..] => true,
+                [_, true, true] => false,
+                _ => null,
+            };
+
+        async Task<bool> ReachesAsync(EtcdMember from, EtcdMember to)
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(HealthProbe.DirectTimeout);
+            return await OrAsync(tunneled.CanReachPeerAsync(_topology, from, to, limit.Token), _ => false);
+        }
     }
 
     // Compares the data of the healthy members, unless they run different etcd versions, which compute different hashes.

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
@@ -72,6 +73,28 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             Sources = answer.Of(routes),
             IsEtcdRunning = answer.Of(etcd).Own.Count > 0,
         };
+    }
+
+    /// <summary>
+    /// Inspects the certificate files that a member's etcd will read at its next start. Runs the other queries in the same round trip.
+    /// </summary>
+    /// <param name="flagsOf">Returns the flags in the member's manifest. Files that these flags do not name are left out.</param>
+    public async Task<(IReadOnlyList<EtcdCertificateStatus> Rows, HostAnswer Answer)> OfNextStartAsync(
+        HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer, EtcdCommandLine?> flagsOf,
+        CancellationToken cancellationToken)
+    {
+        EtcdCommandLine? flags = null;
+        (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(
+            session,
+            queries,
+            reply => [.. CertificateFile.OfMember(place.Topology, place.Member!, flags = reply is null ? null : flagsOf(reply))
+                .Where(file => file.Name is KubeadmCertificates.CaName or KubeadmCertificates.ServerName or KubeadmCertificates.PeerName)],
+            _ => null,
+            cancellationToken);
+
+        // The value of a variable in a path is known only when etcd runs.
+        string?[] named = [flags?["trusted-ca-file"], flags?["peer-trusted-ca-file"], flags?["cert-file"], flags?["peer-cert-file"]];
+        return ([.. seen.Rows.Where(row => named.Contains(row.Path) && !row.Path.Contains('$', StringComparison.Ordinal))], answer);
     }
 
     /// <summary>

@@ -12,9 +12,9 @@ namespace EtcdHa.Commands;
 /// means that one more member failure would stop the cluster, or that a problem is critical. NoQuorum means that the cluster has lost
 /// quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</para>
 /// <para>Through etcd, the cmdlet checks the quorum, each member's health and lag, the alarms, the database quota, and whether all members
-/// have the same data. Over SSH, it checks each host's free disk space, certificates, kubelet, dangerous etcd flags and unfinished
-/// operations. It also checks the scheduled backups and the API servers' client certificates, if the topology has them. A check that was
-/// skipped or has failed is listed with the reason.</para>
+/// have the same data. Over SSH, it checks each host's free disk space, data files, certificates and keys, kubelet, dangerous etcd
+/// flags and unfinished operations, and whether the followers can reach each other. It also checks the scheduled backups and the API
+/// servers' client certificates, if the topology has them. A check that was skipped or has failed is listed with the reason.</para>
 /// <para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A
 /// command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose
 /// Condition is true, and then run the cmdlet again.</para>

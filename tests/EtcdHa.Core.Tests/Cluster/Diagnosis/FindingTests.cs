@@ -63,6 +63,17 @@ public sealed class FindingTests
         bool Advises(string text) => status.NextSteps.Any(step => step.Command?.Contains(text, StringComparison.Ordinal) == true);
     }
 
+    [Theory]
+    [InlineData(true, Ok, 0)]
+    [InlineData(false, Degraded, 0)]
+    [InlineData(null, Ok, 1)]
+    public void A_connection_between_followers_is_a_problem_only_if_it_is_known_to_be_down(bool? isConnected, EtcdClusterState state, int notes)
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Healthy with { Links = [new(Healthy.Topology.Members[1], Healthy.Topology.Members[2], isConnected)] });
+
+        Assert.Equal((state, ClusterStatus.Of(Healthy).Notes.Count + notes), (status.State, status.Notes.Count));
+    }
+
     [Fact]
     public void A_host_that_cannot_be_inspected_is_not_Ok_and_the_error_is_quoted()
     {

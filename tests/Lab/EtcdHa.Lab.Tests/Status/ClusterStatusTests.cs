@@ -23,16 +23,17 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(1, plugin[1]);
     }
 
-    // Like a path with an MTU problem: the TCP connection opens, but the TLS handshake hangs. Members without a quorum can look the same.
-    [LabFact]
-    public void A_healthy_cluster_whose_TLS_handshakes_are_lost_on_the_way_is_queried_through_SSH_and_not_stopped()
+    // With an MTU problem, the TCP connection opens, but the TLS handshake hangs. Members without a quorum can look the same.
+    [LabTheory]
+    [InlineData("tcp dport 2379 ip length gt 100")]
+    [InlineData("tcp dport 2379")]
+    public void A_healthy_cluster_that_the_workstation_cannot_reach_is_queried_through_SSH_and_not_stopped(string dropped)
     {
-        using IDisposable _ = Firewall.Drop("tcp dport 2379 ip length gt 100");
+        using IDisposable _ = Firewall.Drop(dropped);
 
         EtcdClusterStatus status = Assert.Single(Run<EtcdClusterStatus>(Status));
 
-        Assert.DoesNotContain(status.NextSteps, step => step.Parameters.ContainsKey("AllowQuorumLoss"));
-        Assert.Contains(status.NextSteps, step => step.Parameters.ContainsKey("ThroughSsh"));
+        Assert.Contains("ThroughSsh", Assert.Single(status.NextSteps).Parameters);
     }
 
     [LabFact]

@@ -44,7 +44,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         hosts[1].Root($"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped");
         Assert.Contains(
             folder.Succeed("T | Start-EtcdMember -Member infra0 3>&1 | ForEach-Object ToString").As<string>(),
-            line => line.StartsWith("etcd is running on infra0, but the cluster has no quorum yet", StringComparison.Ordinal));
+            line => line.StartsWith("The manifest is in place on infra0, but the cluster has no quorum yet", StringComparison.Ordinal));
     }
 
     // Found by seed 4006 of the random sequences, where a member with a full disk passed a health check before each crash.
