@@ -49,10 +49,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         EtcdTopology topology = RecordedSettings.Apply(
             StagedTopology.WithCaKeyHost(context.Topology, StagedTopology.Find(context.StagingPath)), context.StagingPath);
 
-        // Verify the snapshot while the hosts are inspected.
+        // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
         Task<IReadOnlyDictionary<string, RestoreHost>> hosts = ObserveHostsAsync(cancellationToken);
-        await Task.WhenAll(opening, hosts);
+        await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.KeepsOnlySurvivor
             ? RestoreTopology.Only(topology, topology.Members.First(m => m.Name == request.Survivor)) : topology;
