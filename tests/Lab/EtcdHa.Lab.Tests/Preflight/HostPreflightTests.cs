@@ -39,7 +39,10 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         Assert.DoesNotContain(rows, r => r.Finding.Contains("did not report", StringComparison.Ordinal));
         Assert.Equal(3, rows.Count(r => r is { Check: EtcdHostCheckKind.DiskLatency, Value: TimeSpan }));
         Assert.Equal(12, rows.Count(r => r is { Check: EtcdHostCheckKind.Reachability, Severity: EtcdCheckSeverity.Passed }));
-        Assert.Equal(_hosts.Select(h => h.Name), rows.Select(r => r.Member.Name).Distinct());
+
+        // Problems come first, and on a busy machine any host can get a warning about its disk. Only rows of equal severity are in host order.
+        Assert.Equal(rows.Select(r => r.Severity).OrderDescending(), rows.Select(r => r.Severity));
+        Assert.Equal(_hosts.Select(h => h.Name), rows.Where(r => r.Severity == EtcdCheckSeverity.Passed).Select(r => r.Member.Name).Distinct());
         Assert.True(_session.Run("$topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency -Quiet").RequireNoErrors().As<bool>().Single());
     }
 
