@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 using static EtcdHa.Lab.Tests.Lab.MemberData;
@@ -119,14 +120,16 @@ public sealed class BootstrapTests(OwnClusters clusters)
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
 
         // infra1 is in a crash loop. infra2 stays down, because two members that crash at the same moment make the quorum unknown.
+        // Without peer.key, etcd exits before it contacts its peers. Without server.key, it would first restore the quorum for a moment.
         Hosts[2].Root($"rm {Manifest}; while pgrep -x etcd; do sleep 0.1; done");
-        Hosts[1].Root("rm /etc/kubernetes/pki/etcd/server.key; kill -9 $(pgrep -x etcd)");
+        Hosts[1].Root("rm /etc/kubernetes/pki/etcd/peer.key; kill -9 $(pgrep -x etcd)");
 
         // Without a quorum the restart is allowed after 30 seconds.
         ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeout 60");
 
         Assert.Empty(restart.As<EtcdMemberRestart>());
-        Assert.StartsWith("MemberRestartTimeout,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        ErrorRecord error = Assert.Single(restart.Errors);
+        Assert.True(error.FullyQualifiedErrorId.StartsWith("MemberRestartTimeout,", StringComparison.Ordinal), error.ToString());
     }
 
     private static string StateOf(LabHost host) => host.Root($"sed -n 's/.*--initial-cluster-state=//p' {Manifest}");
