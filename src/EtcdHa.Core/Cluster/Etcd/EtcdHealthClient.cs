@@ -293,10 +293,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
+    private async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
-        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        attemptLimit.CancelAfter(RefusalTimeout);
+        using var timeout = new CancellationTokenSource(RefusalTimeout, clock ?? TimeProvider.System);
+        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(limit, timeout.Token);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 

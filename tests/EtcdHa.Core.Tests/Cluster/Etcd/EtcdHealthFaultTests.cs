@@ -146,6 +146,22 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
+    public async Task The_search_for_a_certificate_refusal_uses_the_same_clock_as_the_health_check()
+    {
+        await using TestListener refusing = Tls(acceptClient: false, (_, _) => Task.CompletedTask);
+        EtcdEndpoint slow = new(new Uri("https://127.0.0.1:2379"), async (host, port, stop) =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1.2), stop);
+            return await refusing.DialAsync(host, port, stop);
+        });
+
+        EtcdEndpointHealth row = await _client.CheckAsync(slow, _credentials).Guarded();
+
+        Assert.Contains("refused the client certificate", row.Error, StringComparison.Ordinal);
+    }
+
+    [Integration]
+    [Fact]
     public async Task A_server_without_http2_is_not_an_etcd()
     {
         await using TestListener http1 = Tls(acceptClient: true, (_, _) => Task.CompletedTask, alpn: false);
