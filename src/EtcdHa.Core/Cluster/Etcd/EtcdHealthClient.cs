@@ -295,8 +295,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
-        using var timeout = new CancellationTokenSource(RefusalTimeout, clock ?? TimeProvider.System);
-        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(limit, timeout.Token);
+        using CancellationTokenSource deadline = Deadline(RefusalTimeout, CancellationToken.None);
+        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, limit);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 
