@@ -70,8 +70,10 @@ internal static class CertificateFindings
                 && !MemberFindings.CanResetManifest(advice, host);
             Proposal renew = advice.Commands.OnMembers(
                 $"Issue new certificates for {host.Member}.", RenewCmdlet, ClusterOperation.RenewCertificates, host.Member);
-            Proposal install = advice.Commands.InstallManifest(host.Member)
-                with { Description = $"Install the files of {host.Member} again. etcd keeps its data." };
+            Proposal install = advice.Commands.InstallManifest(host.Member) with
+            {
+                Description = $"Install the files of {host.Member} again. etcd keeps its data.",
+            };
             yield return advice.Finding(
                 CertificateInvalid, Warning, host.Member.Name,
                 $"etcd cannot start with its certificate files ({string.Join("; ", problems.Select(p => p.Text))})",

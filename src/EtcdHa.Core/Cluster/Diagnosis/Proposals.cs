@@ -112,8 +112,10 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
     {
         string description = $"Move the data of {Names(members)} aside, so that a restore is allowed.";
-        Proposal uninstall = OnMembers(description, UninstallCmdlet, Stop, members)
-            with { DataLoss = $"the data of {Names(members)}, which is renamed and not deleted" };
+        Proposal uninstall = OnMembers(description, UninstallCmdlet, Stop, members) with
+        {
+            DataLoss = $"the data of {Names(members)}, which is renamed and not deleted",
+        };
 
         // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the
         // silent members do not answer on their own hosts either.

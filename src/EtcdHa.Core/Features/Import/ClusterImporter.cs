@@ -213,7 +213,7 @@ internal sealed partial class ClusterImporter(
         CancellationToken cancellationToken)
     {
         var found = new ConcurrentDictionary<string, FoundHost>
-            { [first.Name] = first with { Via = first.Via with { Name = first.Name } } };
+        { [first.Name] = first with { Via = first.Via with { Name = first.Name } } };
         var absent = new ConcurrentDictionary<string, string>();
         IEnumerable<EtcdMember> others = entries.Where(e => e.Name != first.Name).Select(HostOf);
         await ParallelHosts.ForEachHostAsync(others, throttleLimit, events, async (member, token) =>
@@ -230,7 +230,7 @@ internal sealed partial class ClusterImporter(
 
                 found[member.Name] = host.Name == member.Name ? host
                     : throw new EtcdHostException(EtcdError.MemberNameMismatch, host.Files.HostName, member.Name, host.Name)
-                        { Subject = member };
+                    { Subject = member };
             }
             catch (EtcdHaException e) when (HostIsDown.Contains(e.Id))
             {

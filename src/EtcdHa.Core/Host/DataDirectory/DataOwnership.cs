@@ -48,7 +48,7 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
             : found.IsListedAt(member.PeerUrl(topology))
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: this is {member.Name}'s own data, according to the member list stored with it")
-                    { IsListed = true }
+                { IsListed = true }
             : new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster ID matches the topology, but {WhichMember(topology, member, ids)}");
     }
 

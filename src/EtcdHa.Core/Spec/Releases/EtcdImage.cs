@@ -25,7 +25,7 @@ internal static partial class EtcdImage
     /// <exception cref="EtcdTopologyException"><c>ImageReferenceInvalid</c>: the reference has no repository or no tag.</exception>
     public static EtcdTopology With(EtcdTopology topology, string image) => Parse(image) is (var repository, var name, { } tag, var digest)
         ? topology with
-            { ImageRepository = repository, ImageName = name == DefaultName ? null : name, ImageTag = tag, ImageDigest = digest }
+        { ImageRepository = repository, ImageName = name == DefaultName ? null : name, ImageTag = tag, ImageDigest = digest }
         : throw new EtcdTopologyException(EtcdError.ImageReferenceInvalid, image);
 
     /// <summary>Checks whether two references name the same image. The container runtime ignores the tag if there is a digest.</summary>

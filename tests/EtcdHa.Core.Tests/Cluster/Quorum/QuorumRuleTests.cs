@@ -3,10 +3,10 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
-using static EtcdHa.EtcdServingState;
 using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumStep;
 using static EtcdHa.EtcdQuorumVerdict;
+using static EtcdHa.EtcdServingState;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 

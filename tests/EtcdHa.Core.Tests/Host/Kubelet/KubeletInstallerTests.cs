@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
