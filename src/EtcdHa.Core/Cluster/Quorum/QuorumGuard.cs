@@ -527,7 +527,8 @@ internal sealed class QuorumGuard(
     private async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
         Disruption disruption, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.HealthTimeout + settings.StabilityPeriod);
+        TimeSpan timeout = settings.HealthTimeout + settings.StabilityPeriod;
+        Poll poll = StartPoll(timeout);
         (bool hasMoved, bool isReported) = (false, false);
         while (true)
         {
@@ -542,7 +543,12 @@ internal sealed class QuorumGuard(
                     return (view, decision.Reason);
                 }
 
-                if (poll.IsExpired)
+                if (!hasMoved)
+                {
+                    // The leadership transfer gets its own timeout, because waiting for a healthy cluster may have used up the first one.
+                    poll = StartPoll(timeout);
+                }
+                else if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
                         EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every leadership transfer")

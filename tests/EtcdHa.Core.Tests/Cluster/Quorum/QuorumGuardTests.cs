@@ -240,6 +240,33 @@ public sealed class QuorumGuardTests
         Assert.Equal("LeaderTransferFailed", error.ErrorId);
     }
 
+    // Each health query takes as long as the whole health timeout.
+    [Fact]
+    public async Task Leadership_is_transferred_even_if_the_health_check_used_up_the_timeout()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth { Leader = "infra0" };
+
+        await Guard(cluster, hosts, health, clock: new QuestionClock(health)).WaitUntilSafeToStopAsync([cluster.Member], Token);
+
+        Assert.NotEqual("infra0", health.Leader);
+    }
+
+    // The timeout is three health queries. The cluster is healthy at the third, and misses the first one after the transfer.
+    [Fact]
+    public async Task A_late_leadership_transfer_leaves_the_members_time_to_follow_the_new_leader()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        var health = new FakeHealth { Leader = "infra0", IsHealthy = (question, m) => m.Name != "infra2" || question is 2 or > 3 };
+
+        await Guard(cluster, hosts, health, clock: new QuestionClock(health), healthTimeout: TimeSpan.FromSeconds(3))
+            .WaitUntilSafeToStopAsync([cluster.Member], Token);
+
+        Assert.Equal(("infra1", 5), (health.Leader, health.Questions));
+    }
+
     [Fact]
     public async Task Fault46_A_member_that_does_not_take_the_leadership_is_passed_over()
     {
@@ -356,12 +383,13 @@ public sealed class QuorumGuardTests
     }
 
     private QuorumGuard Guard(
-        TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null)
+        TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null,
+        TimeSpan? healthTimeout = null)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         var settings = new OperationSettings
         {
-            HealthTimeout = TimeSpan.FromSeconds(1),
+            HealthTimeout = healthTimeout ?? TimeSpan.FromSeconds(1),
             StabilityPeriod = steady,
             RestartTimeout = TimeSpan.FromSeconds(checksV2Store ? 20 : 1),
             PollInterval = TimeSpan.FromMilliseconds(50),
