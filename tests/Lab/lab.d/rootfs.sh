@@ -7,6 +7,10 @@ BASE_MASKED='etcd.service podman.service podman.socket podman-restart.service po
     dev-hugepages.mount sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount systemd-binfmt.service
     e2scrub_reap.service systemd-pstore.service systemd-networkd-wait-online.service nftables.service ssh.socket sshd-keygen.service systemd-firstboot.service'
 
+# No lab host needs these generators, and they cost about a third of every daemon-reload.
+MASKED_GENERATORS='podman-system systemd-debug systemd-getty systemd-gpt-auto systemd-hibernate-resume systemd-rc-local
+    systemd-ssh systemd-system-update systemd-sysv systemd-tpm2'
+
 rootfs_dir() {
     echo "$LAB_HOME/rootfs-$(hash_of lab.d/rootfs.sh "$(hash_of host)" "$(base_dir)" "$(images_dir)")"
 }
@@ -97,15 +101,16 @@ settle_users() {
 }
 
 settle_units() {
-    local unit
+    local unit generator
     for unit in $BASE_MASKED; do
         ln -sf /dev/null "$1/etc/systemd/system/$unit"
     done
     chroot "$1" systemctl --quiet enable ssh.service kubelet.service etcdha-lab-runtime.socket \
         etcdha-lab-seed.service
-    # Listens on a virtual machine's socket; here it only complains that there is none.
     mkdir -p "$1/etc/systemd/system-generators"
-    ln -sf /dev/null "$1/etc/systemd/system-generators/systemd-ssh-generator"
+    for generator in $MASKED_GENERATORS; do
+        ln -sf /dev/null "$1/etc/systemd/system-generators/$generator-generator"
+    done
     chroot "$1" systemctl --quiet set-default multi-user.target
 }
 
