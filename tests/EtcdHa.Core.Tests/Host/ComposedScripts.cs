@@ -39,12 +39,7 @@ public sealed partial class ComposedScripts : IDisposable
         try
         {
             string[] files = [.. Seen.Values.Select((script, i) => Write(Path.Combine(folder.FullName, $"{i}.sh"), script))];
-            using Process check = Process.Start(new ProcessStartInfo("shellcheck", ["-s", "sh", "-S", "warning", "-f", "gcc", "-e", Excluded, .. files])
-            {
-                RedirectStandardOutput = true,
-            })!;
-            string[] found = check.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
-            check.WaitForExit();
+            IEnumerable<string> found = files.Chunk(20).AsParallel().SelectMany(Check);
 
             // Scripts share parts: each line is told once.
             Assert.Empty(found.Select(Finding).Distinct());
@@ -53,6 +48,17 @@ public sealed partial class ComposedScripts : IDisposable
         {
             folder.Delete(recursive: true);
         }
+    }
+
+    private static string[] Check(string[] files)
+    {
+        using Process check = Process.Start(new ProcessStartInfo("shellcheck", ["-s", "sh", "-S", "warning", "-f", "gcc", "-e", Excluded, .. files])
+        {
+            RedirectStandardOutput = true,
+        })!;
+        string[] found = check.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        check.WaitForExit();
+        return found;
     }
 
     // path:line:column: what is wrong; becomes: the line, and what is wrong.
