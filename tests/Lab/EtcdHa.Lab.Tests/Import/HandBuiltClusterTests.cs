@@ -15,6 +15,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         """;
 
     [LabFact]
+    [Soak]
     public void F03_F05_F15_Listeners_volumes_a_WAL_directory_and_an_unprivileged_user_survive_every_operation()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -174,6 +175,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Soak]
     public void F18_A_cluster_with_expired_certificates_and_a_dead_host_is_imported_renewed_and_repaired()
     {
         var cluster = new HandBuiltCluster(clusters);
