@@ -291,7 +291,7 @@ function Invoke-Package {
     # Analyzers are skipped: they take most of the build time, and the solution build already runs them.
     Invoke-Build src/EtcdHa @('-c', 'Release', "-p:ModuleFolder=$target/bin/", '-p:RunAnalyzers=false')
     Add-ReadyToRun "$target/bin"
-    Copy-Item "$root/EtcdHa.psd1", "$root/en-US", "$root/fr", "$root/it" $target -Recurse
+    Copy-Item "$root/EtcdHa.psd1", "$root/en-US" $target -Recurse
     Copy-Item "$root/tests/Cluster" "$target/Tests" -Recurse
 
     # The release notes are the first section of the changelog.

@@ -164,15 +164,19 @@ Describe 'Objects' {
     }
 }
 
-Describe 'Languages' {
-    It 'errors are told in <Language>' -ForEach @(
-        @{ Language = 'fr-FR'; Text = "n'a pas d'adresse" }
-        @{ Language = 'it-CH'; Text = 'non ha un indirizzo' }
-        @{ Language = 'de-DE'; Text = 'has no address' }
-    ) {
+Describe 'A session in another language' {
+    BeforeEach {
         $before = [cultureinfo]::CurrentUICulture
-        [cultureinfo]::CurrentUICulture = $Language
-        try { { New-EtcdTopology infra0 } | Should -Throw "*$Text*" }
-        finally { [cultureinfo]::CurrentUICulture = $before }
+        [cultureinfo]::CurrentUICulture = 'fr-FR'
+    }
+
+    AfterEach { [cultureinfo]::CurrentUICulture = $before }
+
+    It 'gets errors in English' {
+        { New-EtcdTopology infra0 } | Should -Throw '*has no address*'
+    }
+
+    It 'gets the help topics in English' {
+        Get-Help about_EtcdHa | Should -Match 'SHORT DESCRIPTION'
     }
 }

@@ -41,7 +41,7 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
 
     private static string Format(string key, object?[] arguments)
     {
-        string text = Texts.GetString(key, CultureInfo.CurrentUICulture)
+        string text = Texts.GetString(key, CultureInfo.InvariantCulture)
             ?? throw new MissingManifestResourceException($"Errors.resx has no text '{key}'.");
         return string.Format(CultureInfo.InvariantCulture, text, arguments);
     }

@@ -7,7 +7,9 @@ namespace EtcdHa.Tests.Architecture;
 /// <summary>The sources and Errors.resx agree: ids, texts and their arguments.</summary>
 public partial class ErrorTextTests
 {
-    private static readonly Dictionary<string, string> Texts = Read("Errors.resx");
+    private static readonly Dictionary<string, string> Texts = XDocument
+        .Load(Path.Combine(BuiltModule.Root, "src/EtcdHa.Model/Errors/Errors.resx")).Root!.Elements("data")
+        .ToDictionary(data => data.Attribute("name")!.Value, data => data.Element("value")!.Value);
 
     private static readonly (string File, string Text)[] Sources =
     [
@@ -44,22 +46,6 @@ public partial class ErrorTextTests
 
     [Fact]
     public void Texts_end_as_sentences_or_with_a_command_or_what_another_program_said() => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
-
-    [Theory]
-    [InlineData("fr")]
-    [InlineData("it")]
-    public void Every_text_is_there_in_the_other_languages_with_the_same_arguments(string language)
-    {
-        Dictionary<string, string> translated = Read($"Errors.{language}.resx");
-        Assert.Equal(Texts.Keys.Order(StringComparer.Ordinal), translated.Keys.Order(StringComparer.Ordinal));
-        Assert.Empty(Texts.Where(t => !Placeholders(t.Value).ToHashSet().SetEquals(Placeholders(translated[t.Key]))).Select(t => t.Key));
-        Assert.Empty(Texts.Where(t => t.Value == translated[t.Key]).Select(t => t.Key));
-        Assert.True(File.Exists(Path.Combine(BuiltModule.Root, language, "about_EtcdHa.help.txt")));
-    }
-
-    private static Dictionary<string, string> Read(string file)
-        => XDocument.Load(Path.Combine(BuiltModule.Root, "src/EtcdHa.Model/Errors", file)).Root!.Elements("data")
-            .ToDictionary(data => data.Attribute("name")!.Value, data => data.Element("value")!.Value);
 
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
 

@@ -140,20 +140,6 @@ public sealed partial class HelpTests : IDisposable
         Assert.True(found.Contains(cmdlet) || found.Contains(TopicOf(runbook)), $"Get-Help {word} found: {string.Join(", ", found)}");
     });
 
-    [Theory]
-    [InlineData("fr")]
-    [InlineData("it")]
-    public void A_translated_overview_names_the_same_cmdlets_and_topics(string language)
-    {
-        Assert.Equal(Names("en-US"), Names(language));
-
-        static string[] Names(string folder) =>
-        [
-            .. HelpName().Matches(File.ReadAllText(Path.Combine(BuiltModule.Root, folder, "about_EtcdHa.help.txt")))
-                .Select(name => name.Value),
-        ];
-    }
-
     [Fact]
     public void The_documents_name_only_cmdlets_and_topics_that_exist()
     {
