@@ -15810,7 +15810,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="1" aliases="IPAddress, HostAddress, IP">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName.</maml:para>
+            <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15945,7 +15945,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="1" aliases="IPAddress, HostAddress, IP">
         <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName.</maml:para>
+          <maml:para>The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name, use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

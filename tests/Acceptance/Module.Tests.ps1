@@ -48,7 +48,7 @@ Describe 'Help topics' -Tag Core {
 Describe 'Bad input' {
     It 'is <Id>, before anything is touched' -ForEach @(
         @{ Id = 'MemberNameInvalid'; Call = { New-EtcdMember infra_0 10.0.0.6 } }
-        @{ Id = 'MemberAddressLoopback'; Call = { New-EtcdMember infra0 127.0.0.1 } }
+        @{ Id = 'MemberAddressLoopback'; Call = { New-EtcdTopology a=127.0.0.1, b=10.0.0.7, c=10.0.0.8 } }
         @{ Id = 'MemberAddressUnspecified'; Call = { New-EtcdMember infra0 0.0.0.0 } }
         @{ Id = 'MemberNameDuplicate'; Call = { (New-EtcdMember a 10.0.0.6), (New-EtcdMember a 10.0.0.7), (New-EtcdMember b 10.0.0.8) | New-EtcdTopology } }
         @{ Id = 'MemberAddressDuplicate'; Call = { (New-EtcdMember a 10.0.0.6), (New-EtcdMember b 10.0.0.6), (New-EtcdMember c 10.0.0.8) | New-EtcdTopology } }

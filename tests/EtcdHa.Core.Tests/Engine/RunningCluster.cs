@@ -39,7 +39,10 @@ internal sealed class RunningCluster : IAsyncDisposable
         _peerHost = peerHost;
         _arguments = arguments;
         string net = $"127.{Random.Shared.Next(16, 250)}.{Random.Shared.Next(0, 250)}";
-        Topology = Make.Topology(members: [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}"))]) with
+
+        // A member on loopback has no default SSH target.
+        EtcdMember[] members = [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}") { SshTarget = new($"{net}.{i + 2}") })];
+        Topology = Make.Topology(members: members) with
         {
             KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
             PeerCertSans = peerHost is null ? [] : [peerHost],

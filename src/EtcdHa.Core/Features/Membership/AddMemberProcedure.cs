@@ -53,7 +53,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
 
     protected override async Task<AddMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember added = TopologyRules.ValidateMember(newMember);
+        EtcdMember added = TopologyRules.ValidateMemberOnHost(newMember);
         MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
 
         // Check whether the new member is already in the topology, which can happen if an earlier Add-EtcdMember was interrupted.

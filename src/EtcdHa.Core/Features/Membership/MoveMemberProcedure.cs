@@ -59,7 +59,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
 
     protected override async Task<MoveMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember moved = member.At(TopologyRules.ValidateMember(member with { Address = address }).Address);
+        EtcdMember moved = member.At(TopologyRules.ValidateMemberOnHost(member with { Address = address }).Address);
         MemberList list = await MemberList.ReadAsync(Context, member, moved, cancellationToken);
         EtcdQuorumMember found = list.Voter(member, moved);
         EtcdTopology desired = list.With(member, moved);

@@ -21,7 +21,7 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
     /// <exception cref="EtcdClusterException"><c>MigrationRefused</c>: the topology lists no old member.</exception>
     public static MigrationTopologies Of(EtcdTopology source, IEnumerable<EtcdMember> newMembers)
     {
-        EtcdMember[] added = [.. newMembers.Select(TopologyRules.ValidateMember)];
+        EtcdMember[] added = [.. newMembers.Select(TopologyRules.ValidateMemberOnHost)];
         EtcdMember[] old = [.. source.Members.Where(m => !added.Any(a => (a.Name, a.Address) == (m.Name, m.Address)))];
         if (old.Length == 0)
         {

@@ -79,7 +79,8 @@ internal static class ListenerRules
         foreach (MemberListener listener in MemberListener.Of(member, topology))
         {
             // Reject a listen URL that has another member's address. etcd would fail with "bind: cannot assign requested address".
-            if (topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
+            if (!MemberRules.IsLocal(member)
+                && topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgConflict,

@@ -45,7 +45,7 @@ internal static class MemberArguments
     /// <exception cref="EtcdTopologyException">The address is invalid.</exception>
     public static EtcdMember OnHost(this EtcdMember member, string address)
     {
-        address = TopologyRules.ValidateMember(member with { Address = address }).Address;
+        address = TopologyRules.ValidateMemberOnHost(member with { Address = address }).Address;
         return address == member.Address ? member : member.At(address) with
         {
             SshTarget = member.SshTarget is null ? null : member.SshTarget with { HostName = address, HostKeyFingerprint = null },

@@ -23,6 +23,7 @@ internal static class MemberRules
         CheckPort(member.Name, "metrics", member.MetricsPort);
         if (member.SshTarget is EtcdSshTarget target)
         {
+            RejectLocal(member);
             CheckPort(member.Name, "SSH", target.Port);
             CheckTimeout(target.ConnectTimeout, member.Name);
         }
@@ -39,15 +40,19 @@ internal static class MemberRules
     public static void CheckConflicts(EtcdTopology topology)
     {
         RejectDuplicates(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
-
-        // Reject two members on one host, even with different ports, because they would share the manifest, certificates and data
-        // directory.
-        RejectDuplicates(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
         RejectDuplicates([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
-        RejectDuplicates(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
         foreach (EtcdMember member in topology.Members)
         {
             CheckDistinctPorts(member, topology);
+        }
+
+        if (topology.Members.All(IsLocal))
+        {
+            CheckLocalPorts(topology);
+        }
+        else
+        {
+            CheckSeparateHosts(topology);
         }
 
         // Reject a mix of IPv4 and IPv6 members. etcd and kubeadm accept a mix, but the kubeadm HA etcd guide says that etcd does not
@@ -60,6 +65,19 @@ internal static class MemberRules
             {
                 Subject = other.Name,
             };
+        }
+    }
+
+    /// <summary>Whether a member has a loopback address. Such a member runs on the workstation and has no host.</summary>
+    public static bool IsLocal(EtcdMember member)
+        => IpLiteral.TryParse(member.Address, out IPAddress address) && IPAddress.IsLoopback(address);
+
+    /// <exception cref="EtcdTopologyException"><c>MemberAddressLoopback</c>.</exception>
+    public static void RejectLocal(EtcdMember member)
+    {
+        if (IsLocal(member))
+        {
+            throw new EtcdTopologyException(EtcdError.MemberAddressLoopback, member.Name, member.Address);
         }
     }
 
@@ -128,19 +146,16 @@ internal static class MemberRules
             throw Refused(EtcdError.MemberAddressUnspecified);
         }
 
-        if (IPAddress.IsLoopback(address))
-        {
-            throw Refused(EtcdError.MemberAddressLoopback);
-        }
-
-        return IsGlobalUnicast(address) ? IpLiteral.Format(address) : throw Refused(EtcdError.MemberAddressNotGlobalUnicast);
+        return IsGlobalUnicastOrLoopback(address)
+            ? IpLiteral.Format(address)
+            : throw Refused(EtcdError.MemberAddressNotGlobalUnicast);
 
         EtcdTopologyException Refused(EtcdError errorId) => new(errorId, member.Name, text);
     }
 
-    // Checks whether an IP address is a global unicast address, with the same rules as Go's net.IP.IsGlobalUnicast. kubeadm requires such
-    // an address for advertiseAddress (see VerifyAPIServerBindAddress in apimachinery).
-    private static bool IsGlobalUnicast(IPAddress address)
+    // The rules of Go's net.IP.IsGlobalUnicast, which kubeadm applies to advertiseAddress (VerifyAPIServerBindAddress in apimachinery).
+    // RejectLocal handles loopback addresses.
+    private static bool IsGlobalUnicastOrLoopback(IPAddress address)
     {
         if (address.AddressFamily == AddressFamily.InterNetworkV6)
         {
@@ -153,15 +168,46 @@ internal static class MemberRules
         return !isMulticast && !isLinkLocal && !address.Equals(IPAddress.Broadcast);
     }
 
+    // Two members on one host would share the manifest, certificates and data directory, even with different ports.
+    private static void CheckSeparateHosts(EtcdTopology topology)
+    {
+        foreach (EtcdMember member in topology.Members)
+        {
+            RejectLocal(member);
+        }
+
+        RejectDuplicates(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
+        RejectDuplicates(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
+    }
+
+    private static void CheckLocalPorts(EtcdTopology topology)
+    {
+        Dictionary<int, string> owners = [];
+        foreach (EtcdMember member in topology.Members)
+        {
+            foreach ((_, int port) in PortsOf(member, topology))
+            {
+                if (!owners.TryAdd(port, member.Name))
+                {
+                    throw new EtcdTopologyException(EtcdError.MemberPortDuplicate, port, owners[port], member.Name)
+                    {
+                        Subject = member.Name,
+                    };
+                }
+            }
+        }
+    }
+
+    private static (string What, int Port)[] PortsOf(EtcdMember member, EtcdTopology topology) =>
+    [
+        ("client", member.EffectiveClientPort(topology)),
+        ("peer", member.EffectivePeerPort(topology)),
+        ("metrics", member.EffectiveMetricsPort(topology)),
+    ];
+
     private static void CheckDistinctPorts(EtcdMember member, EtcdTopology topology)
     {
-        (string What, int Port)[] ports =
-        [
-            ("client", member.EffectiveClientPort(topology)),
-            ("peer", member.EffectivePeerPort(topology)),
-            ("metrics", member.EffectiveMetricsPort(topology)),
-        ];
-        IGrouping<int, (string What, int Port)>? shared = ports.GroupBy(p => p.Port).FirstOrDefault(g => g.Count() > 1);
+        IGrouping<int, (string What, int Port)>? shared = PortsOf(member, topology).GroupBy(p => p.Port).FirstOrDefault(g => g.Count() > 1);
         if (shared is not null)
         {
             throw new EtcdTopologyException(

@@ -42,6 +42,13 @@ internal static partial class TopologyRules
         KubeletFields.Check(canonical.Kubelet);
         CheckToken(canonical, warnings);
         WarnAboutSize(canonical.Members.Count, warnings);
+        if (canonical.Members.All(MemberRules.IsLocal))
+        {
+            warnings.Add(
+                "All members have loopback addresses. Such a topology is only for a demonstration on this machine: "
+                + "commands that connect to hosts refuse it.");
+        }
+
         return new(canonical, warnings);
     }
 
@@ -63,6 +70,14 @@ internal static partial class TopologyRules
     {
         KubeletFields.Check(member.Kubelet);
         return MemberRules.Canonical(member);
+    }
+
+    /// <summary>Like <see cref="ValidateMember"/>, for a member that a command puts on a host. Its address cannot be loopback.</summary>
+    /// <exception cref="EtcdTopologyException">A setting is invalid.</exception>
+    public static EtcdMember ValidateMemberOnHost(EtcdMember member)
+    {
+        MemberRules.RejectLocal(member);
+        return ValidateMember(member);
     }
 
     private static void CheckCaKeyHost(EtcdTopology topology)

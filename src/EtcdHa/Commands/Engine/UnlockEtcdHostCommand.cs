@@ -33,7 +33,8 @@ public sealed class UnlockEtcdHostCommand : HostCommand
     private protected override string Activity => "Breaking locks";
 
     private protected override IEnumerable<EtcdMember> UnlistedMembers(EtcdTopology topology)
-        => (NewMember ?? []).Select(TopologyRules.ValidateMember).ExceptBy(topology.Members.Select(m => m.Address), m => m.Address);
+        => (NewMember ?? []).Select(TopologyRules.ValidateMemberOnHost)
+            .ExceptBy(topology.Members.Select(m => m.Address), m => m.Address);
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Auxiliary, members) { WorksOnReadOnlyCluster = true };

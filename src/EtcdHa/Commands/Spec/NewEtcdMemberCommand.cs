@@ -46,7 +46,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
 
     /// <summary>
     /// The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name,
-    /// use -DnsName.
+    /// use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.
     /// </summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
     [Alias("IPAddress", "HostAddress", "IP")]

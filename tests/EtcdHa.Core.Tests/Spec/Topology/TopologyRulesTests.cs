@@ -76,8 +76,6 @@ public sealed class TopologyRulesTests
     [InlineData("10.0.0.6 ", "MemberAddressInvalid")]
     [InlineData("", "MemberAddressMissing")]
     [InlineData("::ffff:10.0.0.6", "MemberAddressMapped")]
-    [InlineData("127.0.0.2", "MemberAddressLoopback")]
-    [InlineData("::1", "MemberAddressLoopback")]
     [InlineData("0.0.0.0", "MemberAddressUnspecified")]
     [InlineData("::", "MemberAddressUnspecified")]
     [InlineData("224.0.0.1", "MemberAddressNotGlobalUnicast")]
@@ -87,6 +85,29 @@ public sealed class TopologyRulesTests
     [InlineData("255.255.255.255", "MemberAddressNotGlobalUnicast")]
     public void Fault28_An_address_kubeadm_or_etcd_cannot_use_is_refused(string address, string errorId) =>
         Assert.Equal("infra0", RefusedMember(new("infra0", address), errorId).Subject);
+
+    [Theory]
+    [InlineData("127.0.0.1", "10.0.0.7")]
+    [InlineData("127.0.0.2", "10.0.0.7")]
+    [InlineData("::1", "fd00::7")]
+    public void A_loopback_address_is_refused_for_a_member_on_a_host(string loopback, string other)
+    {
+        const string ErrorId = "MemberAddressLoopback";
+
+        Refused(t => t with { Members = [new("a", other), new("b", loopback)] }, ErrorId);
+        Refused(t => t with { Members = [new("b", loopback) { SshTarget = new("ubuntu@10.0.0.6") }] }, ErrorId);
+        Assert.Equal(ErrorId, Assert.Throws<EtcdTopologyException>(() => new EtcdMember("a", other).OnHost(loopback)).ErrorId);
+    }
+
+    [Fact]
+    public void Members_that_are_all_on_loopback_are_accepted_with_a_warning_if_no_port_is_shared()
+    {
+        static EtcdMember Local(string name, int port)
+            => new(name, "127.0.0.1") { ClientPort = port, PeerPort = port + 1, MetricsPort = port + 2 };
+
+        Assert.Single(Accepted(t => t with { Members = [Local("a", 2379), Local("b", 12379), Local("c", 22379)] }));
+        Refused(t => t with { Members = [Local("a", 2379), Local("b", 12379), Local("c", 12381)] }, "MemberPortDuplicate");
+    }
 
     [Fact]
     public void A_dns_name_as_address_is_told_where_it_belongs()

@@ -11,8 +11,8 @@ public sealed class BadInputTests : CommandTest
     [Theory]
     [InlineData("infra_0 10.0.0.6", "MemberNameInvalid", "infra_0")]
     [InlineData("Infra0 10.0.0.6", "MemberNameInvalid", "Infra0")]
-    [InlineData("infra0 127.0.0.1", "MemberAddressLoopback", "127.0.0.1")]
-    [InlineData("infra0 ::1", "MemberAddressLoopback", "::1")]
+    [InlineData("infra0 127.0.0.1 -SshTarget 10.0.0.6", "MemberAddressLoopback", "127.0.0.1")]
+    [InlineData("infra0 ::1 -SshTarget 10.0.0.6", "MemberAddressLoopback", "::1")]
     [InlineData("infra0 0.0.0.0", "MemberAddressUnspecified", "0.0.0.0")]
     [InlineData("infra0 '::'", "MemberAddressUnspecified", "::")]
     [InlineData("infra0 infra0.example.com", "MemberAddressInvalid", "infra0.example.com")]
@@ -24,6 +24,8 @@ public sealed class BadInputTests : CommandTest
     [Theory]
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra0 10.0.0.7)", "", "MemberNameDuplicate", "infra0")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.6)", "", "MemberAddressDuplicate", "10.0.0.6")]
+    [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 127.0.0.1)", "", "MemberAddressLoopback", "127.0.0.1")]
+    [InlineData("(New-EtcdMember infra0 127.0.0.1), (New-EtcdMember infra1 127.0.0.1)", "", "MemberPortDuplicate", "2379")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 fd00::7)", "", "MemberAddressFamilyMixed", "fd00::7")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion v1.99.0", "KubernetesVersionUnsupported", "1.99.0")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion latest", "KubernetesVersionInvalid", "latest")]
@@ -35,6 +37,19 @@ public sealed class BadInputTests : CommandTest
     [InlineData("@()", "", "TopologyHasNoMembers", "")]
     public void Fault28_A_cluster_that_cannot_work_is_refused_before_anything_is_made(string members, string arguments, string errorId, string named) =>
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
+
+    [Theory]
+    [InlineData("Install-EtcdKubeletService")]
+    [InlineData("Copy-EtcdMemberFiles")]
+    [InlineData("Install-EtcdStaticPod")]
+    [InlineData("Install-EtcdCluster")]
+    [InlineData("Uninstall-EtcdCluster")]
+    public void A_command_that_changes_hosts_refuses_a_topology_on_loopback(string command)
+    {
+        Run("$topology = New-EtcdTopology infra0=127.0.0.1 -KeyAlgorithm ECDSA-P256; $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
+
+        Assert.Equal(["MemberAddressLoopback"], Session.Invoke($"$topology | {command} -Confirm:$false").ErrorIds);
+    }
 
     [Theory]
     [InlineData("Uninstall-EtcdMember", "MemberRequired", "UninstallEtcdMember", "infra0")]
