@@ -27,6 +27,11 @@ internal static partial class EtcdLog
 
         """;
 
+    // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
+    // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
+    private static readonly string[] DataLossMessages =
+        ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
+
     private enum Level
     {
         Other,
@@ -75,6 +80,9 @@ internal static partial class EtcdLog
             : worst == Level.Other && flagError is not null ? flagError
             : RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), worst == Level.Other ? 1 : MaximumLines);
     }
+
+    /// <summary>Whether messages from <see cref="LastErrors"/> say that the member's data is lost or unusable.</summary>
+    public static bool ReportsDataLoss(string errors) => DataLossMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
 
     private static string Unwrap(string line)
         => Cri().Match(line) is { Success: true } cri ? line[cri.Length..]

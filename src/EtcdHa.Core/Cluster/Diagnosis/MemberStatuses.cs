@@ -7,11 +7,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Determines the state of every member that is in the running cluster or in the topology.</summary>
 internal static class MemberStatuses
 {
-    // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
-    // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
-    private static readonly string[] DataLossMessages =
-        ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
-
     /// <summary>Returns the status of every member, with its findings and the recommended actions.</summary>
     public static IReadOnlyList<EtcdMemberStatus> Of(StatusFacts facts)
     {
@@ -112,7 +107,7 @@ internal static class MemberStatuses
             : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
             : host.DataIds is null || data is EtcdDataOwner.AnotherCluster
                 || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
-                || DataLossMessages.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
+                || EtcdLog.ReportsDataLoss(log) ? EtcdMemberState.DataLost
             : host.Stopped is not null ? EtcdMemberState.Stopped
             : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
