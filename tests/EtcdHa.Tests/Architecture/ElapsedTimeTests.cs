@@ -10,7 +10,7 @@ public sealed partial class ElapsedTimeTests
     [InlineData("tests/EtcdHa.Core.Tests")]
     [InlineData("tests/EtcdHa.Tests")]
     [InlineData("tests/Lab/EtcdHa.Lab.Tests")]
-    public void No_test_measures_elapsed_time(string project) => Assert.Empty(
+    public void No_test_source_contains_a_known_way_to_measure_time(string project) => Assert.Empty(
         from file in Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, project), "*.cs", SearchOption.AllDirectories)
         where Path.GetFileName(file) != nameof(ElapsedTimeTests) + ".cs"
 

@@ -1,5 +1,6 @@
 namespace EtcdHa.Tests.Architecture;
 
+/// <summary>Code that waits for a state uses <c>Poll</c>.</summary>
 public sealed class PollingTests
 {
     // The transport retries faults with its own back-off. These files pause once, or for the duration of one request.
@@ -10,7 +11,7 @@ public sealed class PollingTests
     ];
 
     [Fact]
-    public void Every_wait_for_a_state_uses_Poll() => Assert.Equal(
+    public void Only_the_listed_files_call_Task_Delay() => Assert.Equal(
         Allowed,
         CoreFolders.Sources.Where(source => !source.File.StartsWith("Transport/", StringComparison.Ordinal))
             .Where(source => source.Code.Contains("Task.Delay", StringComparison.Ordinal)).Select(source => source.File).Order(StringComparer.Ordinal));

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Architecture;
 
-/// <summary>Cmdlets change hosts through the runner.</summary>
+/// <summary>Searches the source of the cmdlets for ways around the runner. <c>PhaseLoopTests</c> checks the core.</summary>
 public sealed partial class RunnerUseTests
 {
     private static readonly (string Name, string Text)[] Commands =

@@ -9,18 +9,18 @@ public sealed partial class ShellTextTests
     private static readonly string Core = Path.Combine(BuiltModule.Root, "src/EtcdHa.Core");
 
     [Fact]
-    public void Commands_are_sent_to_hosts_in_one_place() => Assert.Equal(
+    public void Only_RemoteShell_contains_a_call_of_the_transport() => Assert.Equal(
         ["Transport/Shell/RemoteShell.cs"],
         Sources(Core).Where(file => !file.StartsWith("Transport/Ssh/", StringComparison.Ordinal) && TransportUse().IsMatch(File.ReadAllText(Path.Combine(Core, file)))));
 
     [Fact]
-    public void No_process_is_started_on_the_workstation() => Assert.DoesNotContain(
+    public void No_source_of_the_core_mentions_ProcessStartInfo() => Assert.DoesNotContain(
         Sources(Core), file => File.ReadAllText(Path.Combine(Core, file)).Contains("ProcessStartInfo", StringComparison.Ordinal));
 
     // A value between quotes that are written by hand would have to be escaped by hand. Words in capitals and exit codes are this code's own;
     // the three named files make sentences and PowerShell commands, not shell text.
     [Fact]
-    public void No_value_is_put_between_quotes_by_hand_where_shell_text_is_made() => Assert.Empty(
+    public void No_source_that_makes_shell_text_interpolates_a_variable_between_single_quotes() => Assert.Empty(
         Sources(Core)
             .Where(file => file.Split('/') is not (["Spec" or "Documents" or "Staging", ..] or ["Transport", "Ssh", ..] or [.., "RunText.cs" or "PlanDocument.cs" or "RecoveryOptions.cs"]))
             .SelectMany(file => File.ReadAllLines(Path.Combine(Core, file)).Where(line => HandQuoted().IsMatch(line)).Select(line => $"{file}: {line.Trim()}")));
