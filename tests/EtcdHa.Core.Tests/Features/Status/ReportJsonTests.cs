@@ -43,12 +43,13 @@ public sealed class ReportJsonTests
     public void The_same_report_gives_the_same_bytes_in_every_culture()
     {
         string first = ReportJson.Write(SampleReport.Right());
+        string firstHtml = ReportHtml.Write(SampleReport.Right());
         CultureInfo culture = CultureInfo.CurrentCulture;
         try
         {
             CultureInfo.CurrentCulture = new CultureInfo("fi-FI");
             Assert.Equal(first, ReportJson.Write(SampleReport.Right()));
-            Assert.Equal(ReportHtml.Write(SampleReport.Right()), ReportHtml.Write(SampleReport.Right()));
+            Assert.Equal(firstHtml, ReportHtml.Write(SampleReport.Right()));
             Assert.Contains("12.3 ms", ReportHtml.Write(SampleReport.Right()), StringComparison.Ordinal);
         }
         finally
