@@ -9,8 +9,8 @@ using EtcdHa.Core.Tests.Documents.Pki;
 namespace EtcdHa.Core.Tests;
 
 /// <summary>
-/// Regenerates golden files with real kubeadm releases from conda-forge, and fails if they differ from the committed ones. With
-/// <c>ETCDHA_UPDATE_GOLDEN=1</c> it updates the files instead. The first run downloads; kubeadm itself runs without a network.
+/// Regenerates golden files with real kubeadm releases from conda-forge, and fails if they differ from the committed ones.
+/// <c>build.ps1 -Task Approve</c> updates the files instead. The first run downloads; kubeadm itself runs without a network.
 /// </summary>
 [Soak]
 public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
@@ -36,7 +36,7 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
             conda is null && !RealKubeadmCase.Versions.All(v => File.Exists(ProgramOf(v))),
             $"Neither micromamba nor conda is on the PATH, and {Cache} does not have every kubeadm release.");
 
-        bool update = Environment.GetEnvironmentVariable("ETCDHA_UPDATE_GOLDEN") == "1";
+        bool update = Approval.IsUpdating;
         List<string> differences = [];
         foreach (string version in RealKubeadmCase.Versions)
         {
@@ -57,7 +57,7 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
             }
         }
 
-        Assert.True(update || differences.Count == 0, $"These files differ. Set ETCDHA_UPDATE_GOLDEN=1 to update them.\n{string.Join('\n', differences)}");
+        Assert.True(update || differences.Count == 0, $"These files differ. {Approval.Advice}\n{string.Join('\n', differences)}");
     }
 
     // Certificates are compared without their random parts.

@@ -8,7 +8,7 @@ using Xunit.v3;
 namespace EtcdHa.Testing;
 
 /// <summary>Keeps the module's English out of the tests. Approved texts are in <c>tests/&lt;project&gt;/Approved/&lt;class&gt;.txt</c>.
-/// After an intended change, run the tests with ETCDHA_APPROVE=1 and review the diff.</summary>
+/// After an intended change, run <c>build.ps1 -Task Approve</c> and review the diff.</summary>
 internal static partial class Wording
 {
     /// <summary>Matches a timestamp. Pass it to <c>Approve</c> when the text contains a time from the real clock.</summary>
@@ -26,8 +26,6 @@ internal static partial class Wording
     private static readonly Lock Gate = new();
     private static readonly Dictionary<string, SortedDictionary<string, string>> Files = [];
     private static readonly ConditionalWeakTable<IXunitTest, StrongBox<int>> Calls = [];
-
-    public static bool IsApproving => Environment.GetEnvironmentVariable("ETCDHA_APPROVE") == "1";
 
     /// <summary>Asserts that a message contains each of the values: names, paths, numbers, flags or cmdlet names.</summary>
     public static void Mentions(string? text, params string[] values)
@@ -55,7 +53,7 @@ internal static partial class Wording
                 Files[path] = entries = Read(path);
             }
 
-            if (IsApproving)
+            if (Approval.IsUpdating)
             {
                 // Drop the entries of deleted methods, and of calls that this test may no longer make.
                 HashSet<string> methods = [.. type.GetMethods().Select(method => method.Name)];
@@ -69,7 +67,7 @@ internal static partial class Wording
             string approved = entries.GetValueOrDefault(key, Indent + "<no entry>\n");
             if (approved != actual)
             {
-                Assert.Fail($"The text differs from '{key}' in {path}.\nApproved:\n{approved}Actual:\n{actual}If the change is intended, run the test with ETCDHA_APPROVE=1 and review the diff.");
+                Assert.Fail($"The text differs from '{key}' in {path}.\nApproved:\n{approved}Actual:\n{actual}{Approval.Advice}");
             }
         }
     }

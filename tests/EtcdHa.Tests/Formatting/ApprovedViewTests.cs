@@ -2,8 +2,8 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Formatting;
 
-/// <summary>Compares the main views at 100 columns with the files in <c>Approved/</c>. After an intended change, run the tests with
-/// ETCDHA_APPROVE=1 and review the diff.</summary>
+/// <summary>Compares the main views at 100 columns with the files in <c>Approved/</c>. After an intended change, run
+/// <c>build.ps1 -Task Approve</c> and review the diff.</summary>
 public sealed class ApprovedViewTests
 {
     private const string Snapshot = "/home/ada/backups/production-20261218T120000Z.db";
@@ -198,7 +198,7 @@ public sealed class ApprovedViewTests
         string shown = session.Invoke($"[cultureinfo]::CurrentCulture = 'en-US'; $PSStyle.OutputRendering = 'PlainText'; {script} | Out-String -Width 100").RequireNoErrors().Text();
         string text = string.Join('\n', shown.ReplaceLineEndings("\n").Trim('\n').Split('\n').Select(line => line.TrimEnd())) + "\n";
         string file = Path.Combine(Folder, $"{name}.txt");
-        if (Wording.IsApproving)
+        if (Approval.IsUpdating)
         {
             Directory.CreateDirectory(Folder);
             System.IO.File.WriteAllText(file, text);

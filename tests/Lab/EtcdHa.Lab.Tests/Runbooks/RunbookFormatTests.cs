@@ -4,8 +4,17 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Lab.Tests.Runbooks;
 
 /// <summary>The checks of the runbooks that need no lab. They also cover the blocks that the lab cannot run.</summary>
+[Integration]
 public sealed class RunbookFormatTests
 {
+    [Theory]
+    [InlineData("infra1 is the leader of d1441876c428f342 (1m7.52s)", false)]
+    [InlineData("WARNING: slow\ninfra0 is the follower\nof 8211f1d0f64f3269 (812 ms)", false)]
+    [InlineData("infra1 leads d1441876c428f342 (56.44s)", true)]
+    [InlineData("", true)]
+    public void Recorded_output_is_stale_if_its_words_changed(string printed, bool isStale) => Assert.Equal(
+        isStale, RecordedOutput.Difference("infra2 is the leader of 0a1b2c3d4e5f6a7b (1.5 s)\n", printed, isTrimmed: false) is not null);
+
     [Fact]
     public void Every_runbook_has_a_topic_a_test_valid_links_and_code_that_parses()
     {

@@ -25,8 +25,6 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
         } | Out-String -Stream -Width 100 | ForEach-Object { $Host.UI.WriteLine($_) }
         """;
 
-    private static readonly bool IsRecording = Environment.GetEnvironmentVariable("ETCDHA_RECORD_RUNBOOKS") == "1";
-
     private readonly IReadOnlyList<RunbookItem> _items = new RunbookPage(name).Items();
     private readonly Dictionary<int, string> _outputs = [];
     private int _next;
@@ -58,15 +56,11 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
 
     public void Dispose()
     {
-        if (IsRecording)
+        if (Approval.IsUpdating)
         {
             new RunbookPage(name).Record(_outputs);
         }
     }
-
-    // The parts of an output that depend on neither timing nor wording: whether there is any, its table headers and its Booleans.
-    private static string Shape(string output)
-        => output.Length == 0 ? "(no output)" : string.Join('\n', StableLine().Matches(output).Select(line => Spaces().Replace(line.Value.Trim(), " ")).Distinct());
 
     private static IEnumerable<string> Wrap(string line)
     {
@@ -79,12 +73,6 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
 
         yield return line;
     }
-
-    [GeneratedRegex(@"^.+(?=\n *-{2,}( +-+)*$)|^(True|False)$", RegexOptions.Multiline)]
-    private static partial Regex StableLine();
-
-    [GeneratedRegex(" +")]
-    private static partial Regex Spaces();
 
     [GeneratedRegex(@"\e\[[0-9;]*m")]
     private static partial Regex Color();
@@ -107,14 +95,11 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
 
         lines = printed.TrimEnd('\n').Split('\n');
         int limit = block.Argument("trim") is { } count ? int.Parse(count, CultureInfo.InvariantCulture) : int.MaxValue;
-        _outputs[_next] = lines.Length > limit ? Join([.. lines[..limit], "..."]) : printed;
-        if (block.Output is not null && !IsRecording)
+        bool isTrimmed = lines.Length > limit;
+        if (block.Output is not null && RecordedOutput.Difference(block.Output, printed, isTrimmed) is { } difference)
         {
-            // A warning can move a table across the limit of a trimmed block, so only the beginning is compared.
-            string recorded = Shape(block.Output);
-            Assert.True(
-                lines.Length > limit ? Shape(printed).StartsWith(recorded, StringComparison.Ordinal) : Shape(printed) == recorded,
-                $"The output in {name} is out of date. Record it again with ETCDHA_RECORD_RUNBOOKS=1.\n{block.Code}Recorded:\n{block.Output}Actual:\n{printed}");
+            _outputs[_next] = isTrimmed ? Join([.. lines[..limit], RecordedOutput.Ellipsis]) : printed;
+            workstation.StaleOutputs.Add($"The output in {name} is out of date.\n{block.Code}{difference}\nActual:\n{printed}");
         }
 
         return printed;

@@ -38,10 +38,14 @@ internal sealed class Workstation : IDisposable
 
     public LabSession Session { get; }
 
+    /// <summary>The recorded outputs that differ from the real ones. They fail the test at its end, so that one run shows all of them.</summary>
+    public List<string> StaleOutputs { get; } = [];
+
     public void Dispose()
     {
         Session.Dispose();
         Environment.SetEnvironmentVariable("HOME", _originalHome);
         Directory.Delete(Home, recursive: true);
+        Assert.True(StaleOutputs.Count == 0 || Approval.IsUpdating, $"{string.Join('\n', StaleOutputs)}\n{Approval.Advice}");
     }
 }
