@@ -33,8 +33,15 @@ internal sealed record OperationSettings
     /// <summary>How long to wait for a kubelet to come up after its restart.</summary>
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the cluster must have been healthy before the next member is stopped or restarted.</summary>
+    /// <summary>How long a state must last before it counts: a healthy cluster, a running process, or a lost quorum.</summary>
     public TimeSpan StabilityPeriod { get; init; } = QuorumRule.StabilityPeriod;
+
+    /// <summary>
+    /// How long the cluster must have been healthy before the next member is stopped or restarted. Only the lab tests make this shorter
+    /// than <see cref="StabilityPeriod"/>. They use AppContext, which, unlike an environment variable, no process inherits by accident.
+    /// </summary>
+    public TimeSpan HealthyPeriod
+        => AppContext.GetData("EtcdHa.Tests.HealthyPeriod") is TimeSpan shorter && shorter < StabilityPeriod ? shorter : StabilityPeriod;
 
     /// <summary>How long to wait for a new etcd process after a manifest change. The default is <see cref="HealthTimeout"/>.</summary>
     public TimeSpan RestartTimeout { get => field == TimeSpan.Zero ? HealthTimeout : field; init; }

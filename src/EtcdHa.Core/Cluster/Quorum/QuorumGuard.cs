@@ -445,7 +445,7 @@ internal sealed class QuorumGuard(
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
         // Discard the results of the health checks from before the member's restart. The cluster must now stay healthy for a configured
-        // time (StabilityPeriod), and only the time after the restart may count.
+        // time (HealthyPeriod), and only the time after the restart may count.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
@@ -534,7 +534,7 @@ internal sealed class QuorumGuard(
         {
             ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
             disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
-            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.StabilityPeriod);
+            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.HealthyPeriod);
             if (decision.IsAllowed)
             {
                 if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers
@@ -633,10 +633,10 @@ internal sealed class QuorumGuard(
     // PollInterval. After the wait has lasted four times PollInterval, the pause is the full PollInterval.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause before the next health check, while waiting for the cluster to stay healthy for StabilityPeriod. If
-    // StabilityPeriod ends in less than one poll interval, the pause lasts only until that end.
+    // Returns how long to pause before the next health check, while waiting for the cluster to stay healthy for HealthyPeriod. If
+    // HealthyPeriod ends in less than one poll interval, the pause lasts only until that end.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
-        => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
+        => settings.HealthyPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
     // Waits until it is clear whether the cluster has a quorum. One check without a quorum does not prove a quorum loss, because the
     // cluster also appears to have no quorum for a second or two during a leader election.
@@ -701,7 +701,7 @@ internal sealed class QuorumGuard(
     private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
-        TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.HealthyPeriod;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
         Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);

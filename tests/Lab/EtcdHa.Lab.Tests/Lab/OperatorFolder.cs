@@ -116,7 +116,7 @@ internal sealed class OperatorFolder : IDisposable
     /// <summary>Starts a script in a process of its own.</summary>
     public Process Start(string script)
     {
-        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{Prologue}\n{script}");
+        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{RealStabilityPeriodAttribute.Script}\n{Prologue}\n{script}");
         return Pwsh.Start("-File", Path + ".ps1");
     }
 
