@@ -17,21 +17,26 @@ public sealed class DecisionTests(ITestOutputHelper output)
     public static MatrixTheoryData<string, string> Situations { get; } = new(Enum.GetNames<Unfinished>(), Enum.GetNames<Workstation>());
 
     [Theory]
+    [Integration]
     [MemberData(nameof(Situations))]
     public void Every_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation) => Check(
         ModelCluster.AllOfThree().Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation))),
         MaxCommands);
 
-    // Half of the sampled hosts are healthy. Otherwise, almost no sampled cluster would have a quorum.
     [Fact]
-    public void A_sample_of_the_states_of_five_members_is_guarded_and_has_a_way_out()
+    public void A_sample_of_the_states_of_three_members_is_guarded_and_has_a_way_out() => Check(Sample(1_000, members: 3), MaxCommands);
+
+    [Fact]
+    [Integration]
+    public void A_sample_of_the_states_of_five_members_is_guarded_and_has_a_way_out() => Check(Sample(10_000, members: 5), MaxCommands + 2);
+
+    // Half of the sampled hosts are healthy. Otherwise, almost no sampled cluster would have a quorum.
+    private static IEnumerable<ModelCluster> Sample(int count, int members)
     {
         var random = new Random(25);
-        Check(
-            Enumerable.Range(0, 10_000).Select(_ => new ModelCluster(
-                [.. Enumerable.Range(0, 5).Select(_ => random.Next(2) == 0 ? ModelHost.Healthy : Any(ModelCluster.HostStates))],
-                Any(Enum.GetValues<Unfinished>()), Any(Enum.GetValues<Workstation>()))),
-            MaxCommands + 2);
+        return Enumerable.Range(0, count).Select(_ => new ModelCluster(
+            [.. Enumerable.Range(0, members).Select(_ => random.Next(2) == 0 ? ModelHost.Healthy : Any(ModelCluster.HostStates))],
+            Any(Enum.GetValues<Unfinished>()), Any(Enum.GetValues<Workstation>())));
 
         T Any<T>(T[] values) => values[random.Next(values.Length)];
     }
