@@ -1,73 +1,99 @@
 #requires -Version 7.4
-# Every example of the help runs as it stands, in a folder and on hosts such as the README makes them.
+# Runs the examples of the help, unchanged, on the lab. An example that needs something that the lab lacks is skipped with that reason.
+# Help.Tests.ps1 checks the syntax and the parameter names of all examples.
 
 BeforeDiscovery {
     Import-Module EtcdHa
-    # Left out: what needs more than a lab has, somebody who answers, or ends what the others use.
-    $leftOut = '10\.0\.0\.10|registry\.example|crio\.sock', # a control plane, a registry, CRI-O
-        '(Test|Update)-EtcdExternalConfig|-Phase TrustBoth', # a topology that lists a control plane
-        '-ExcludeCaKey|-KubeletSetting', # the first build of another cluster
-        ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu', # an sshd, a configuration and a key of their own
-        'Get-Credential|Restart-Computer|signed|openssl', # a person, a CA elsewhere
-        'safe\.(crt|key)', # somebody who keeps backups
-        'old\.yaml|clusters/|-Generator Kubeadm|EtcdImage -From|Flags115', # other clusters, a kubeadm, an old kubelet
-        'Restore-EtcdCluster|RecoveryOption.*-BackupPath', # a cluster that has lost its quorum
-        'Move-EtcdCluster', # a stacked cluster
-        'Copy-EtcdBackup', # hosts that have taken backups
-        '-CopyCredentialsFile', # hosts with rclone, and an S3 server; BackupCopyTests runs such a command
-        '(Add|Set|Remove|Repair)-EtcdMember', # other members than the rest goes on with
-        'Stop-EtcdMember', # a member that the rest needs
-        'Authority -Undo', # a rotation that has not come to its end
-        'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster -Undo', # a newer etcd than Debian's, an update that has not come to its end
-        'Uninstall-EtcdCluster$|Uninstall-EtcdMember -Member infra2$|Remove-EtcdStaging' -join '|'
-    $examples = (Get-Command -Module EtcdHa | ForEach-Object { (Get-Help $_.Name -Full).Examples.Example.Code }) -replace '\s+', ' ' -notmatch $leftOut |
-        ForEach-Object { @{ Code = $_ } }
-    # These examples restart members, wait for a stable cluster, or measure for seconds.
-    $waits = 'Restart-EtcdMember|Update-Etcd(Certificate|Cluster)|Optimize-EtcdDatabase|Move-EtcdLeader|Measure-EtcdCluster|Test-EtcdHost'
-    $slow, $quick = $examples.Where({ $_.Code -match $waits }, 'Split')
-}
-
-BeforeAll {
-    . $PSScriptRoot/Lab.ps1
-    Import-Module EtcdHa
-    if (Test-InsideLab) {
-        Invoke-Lab reset
-        $folder = (New-Item -ItemType Directory (Join-Path ([IO.Path]::GetTempPath()) "etcdha-examples-$PID")).FullName
-        Set-Location $folder
-        New-LabTopology | Export-EtcdTopology ./etcd.yaml
-        Copy-Item ./etcd.yaml ./made.yaml
-        (New-LabTopology).Members | Select-Object Name, Address | Export-Csv ./hosts.csv
-        $null = Install-EtcdCluster ./etcd.yaml -Confirm:$false -WarningAction SilentlyContinue
-        $pki = './etcd-staging/infra0/pki/etcd'
-        Copy-Item "$pki/ca.crt", './etcd-staging/pki/etcd/ca.key' .
-        Copy-Item "$pki/healthcheck-client.crt" ./client.crt
-        Copy-Item "$pki/healthcheck-client.key" ./client.key
-        Get-EtcdPlan ./etcd.yaml | Export-EtcdPlan ./plan.json
+    $missing = [ordered] @{
+        '(Test|Update)-EtcdExternalConfig|(?<!=)10\.0\.0\.10|-Phase TrustBoth' = 'a control plane'
+        'registry\.example|crio\.sock'                                        = 'a registry or CRI-O'
+        '-ExcludeCaKey|-KubeletSetting|old\.yaml|clusters/'                   = 'another cluster'
+        ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu'                 = 'another sshd, SSH configuration or key'
+        'Get-Credential|Restart-Computer|signed|openssl|safe\.(crt|key)'      = 'a person, or a certificate from outside the module'
+        '-Generator Kubeadm|EtcdImage -From|Flags115'                         = 'kubeadm or an old kubelet'
+        'Move-EtcdCluster'                                                    = 'a stacked cluster'
+        'Copy-EtcdBackup|-CopyCredentialsFile'                                = 'scheduled backups or S3 storage'
+        'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster -Undo'  = 'an upgrade to etcd 3.6'
+        'EtcdMember.* -Address 10\.0\.1\.|Restore-Etcd.*=10\.0\.[12]\.'       = 'hosts in another network'
+        'Remove-EtcdMember -MemberId'                                         = 'a member with that ID'
     }
+
+    # Each of these examples gets a new cluster, in the state that the example is written for. The first match counts.
+    $preparations = [ordered] @{
+        'Restore-EtcdCluster.* -Rollback'                = { Save-Backup }
+        'Restore-EtcdCluster.* -SingleMember'            = { Invoke-Lab cut infra1; Invoke-Lab cut infra2 }
+        'Restore-EtcdCluster.* -FromMember'              = { Remove-MemberData infra1; Invoke-Lab cut infra2 }
+        'Restore-EtcdCluster|RecoveryOption.*BackupPath' = { Save-Backup; Remove-MemberData infra0, infra1, infra2 }
+        'Repair-EtcdMember'                              = { Remove-MemberData infra2 }
+        'Remove-EtcdMember'                              = { 'infra3=10.0.0.9', 'infra4=10.0.0.10' | ForEach-Object { Add-EtcdMember ./etcd.yaml $_ } }
+        'Authority -Undo'                                = { Update-EtcdCertificateAuthority ./etcd.yaml -Phase TrustBoth }
+        '(Add|Set|Stop)-EtcdMember|Remove-EtcdStaging'   = { }
+        'Uninstall-Etcd(?!.*-WhatIf)'                    = { }
+    }
+
+    function Find-Entry([Collections.IDictionary] $Table, [string] $Code) {
+        $Table.GetEnumerator() | Where-Object { $Code -match $_.Key } | Select-Object -First 1 -ExpandProperty Value
+    }
+
+    $examples = (Get-Command -Module EtcdHa | ForEach-Object { (Get-Help $_.Name -Full).Examples.Example.Code }) -replace '\s+', ' ' | ForEach-Object {
+        @{ Code = $_; Lack = Find-Entry $missing $_; Preparation = Find-Entry $preparations $_ }
+    }
+    $skipped, $runnable = $examples.Where({ $_.Lack }, 'Split')
+    $alone, $shared = $runnable.Where({ $_.Preparation }, 'Split')
+    $restarting, $quick = $shared.Where(
+        { $_.Code -match 'Restart-EtcdMember|Update-Etcd(Certificate|Cluster)|Optimize-EtcdDatabase|Move-EtcdLeader' }, 'Split')
 }
 
-AfterAll {
-    Set-Location $PSScriptRoot
-    if ($folder) { Remove-Item $folder -Recurse -Force }
-}
-
-Describe 'Examples' {
+Describe 'Examples' -Tag Examples {
     BeforeAll {
+        . $PSScriptRoot/Lab.ps1
+        Import-Module EtcdHa
+        $ConfirmPreference = 'None'
+        $WarningPreference = 'SilentlyContinue'
+
+        # Builds the cluster prod, and changes to a new folder with the files that the examples read.
+        function New-Cluster {
+            if (-not (Test-InsideLab)) { return }
+            Invoke-Lab reset
+            Set-Location (New-Item -ItemType Directory (Join-Path $TestDrive (New-Guid)))
+            New-LabTopology -Name prod | Export-EtcdTopology ./etcd.yaml
+            Copy-Item ./etcd.yaml ./made.yaml
+            (New-LabTopology).Members | Select-Object Name, Address | Export-Csv ./hosts.csv
+            $null = Install-EtcdCluster ./etcd.yaml -SkipHostCheck -ErrorAction Stop
+            $pki = './etcd-staging/infra0/pki/etcd'
+            Copy-Item "$pki/ca.crt", './etcd-staging/pki/etcd/ca.key' .
+            Copy-Item "$pki/healthcheck-client.crt" ./client.crt
+            Copy-Item "$pki/healthcheck-client.key" ./client.key
+            Get-EtcdPlan ./etcd.yaml | Export-EtcdPlan ./plan.json
+        }
+
+        function Save-Backup {
+            Copy-Item (Backup-EtcdCluster ./etcd.yaml ./backups).Snapshot.Path ./prod-2026-12-23.db
+        }
+
+        function Remove-MemberData([string[]] $Name) {
+            $Name | ForEach-Object {
+                Invoke-Lab ssh $_ 'sudo rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; sudo rm -r /var/lib/etcd/member'
+            }
+        }
+
         function Invoke-Example([string] $Code) {
-            # A shell of its own, as some end with exit.
+            # A shell of its own, because some examples end with exit.
             $shell = [powershell]::Create()
             try {
                 $null = $shell.AddScript({
                     param($folder, $code)
                     Set-Location $folder
-                    Copy-Item ./made.yaml ./etcd.yaml # one example writes it
                     Import-Module EtcdHa
                     $ConfirmPreference = 'None'
                     $WarningPreference = 'SilentlyContinue'
                     $topology = Import-EtcdTopology ./etcd.yaml
                     $members = $topology.Members
+
+                    # An example that creates a file expects that the file does not exist yet.
+                    if ($code -match '(Export-Etcd\w+|New-EtcdExternalConfig) (?<file>\./[^\s;]+)') { Remove-Item $Matches.file -ErrorAction Ignore }
                     & ([scriptblock]::Create($code))
-                }).AddArgument($folder).AddArgument(($Code -replace '((Export-Etcd\w+|New-EtcdExternalConfig) \./[^\s;]+)', '$1 -Force')).Invoke()
+                }).AddArgument("$PWD").AddArgument($Code).Invoke()
                 $shell.Streams.Error | ForEach-Object { "$_" } | Should -BeNullOrEmpty
             }
             finally { $shell.Dispose() }
@@ -76,7 +102,31 @@ Describe 'Examples' {
 
     BeforeEach { Assert-InsideLab }
 
-    It '<Code>' -ForEach $quick { Invoke-Example $Code }
+    AfterAll { Set-Location $PSScriptRoot }
 
-    It '<Code>' -Tag Soak -ForEach $slow { Invoke-Example $Code }
+    Context '<Name>, on one cluster' -ForEach @{ Name = 'that restart no member'; Cases = $quick }, @{ Name = 'that restart members'; Cases = $restarting } {
+        BeforeAll { New-Cluster }
+
+        AfterAll { Set-Location $PSScriptRoot }
+
+        It '<Code>' -ForEach $Cases {
+            # Some examples overwrite the topology file.
+            Copy-Item ./made.yaml ./etcd.yaml
+            Invoke-Example $Code
+        }
+    }
+
+    Context 'that need a cluster of their own' {
+        AfterAll { Set-Location $PSScriptRoot }
+
+        It '<Code>' -ForEach $alone {
+            New-Cluster
+            $null = & $Preparation
+            Invoke-Example $Code
+        }
+    }
+
+    Context 'that the lab cannot run' {
+        It '<Code>' -ForEach $skipped { Set-ItResult -Skipped -Because "the example needs $Lack" }
+    }
 }

@@ -12,8 +12,8 @@ The output folder of build.ps1 -Task Package. The .nupkg in it is installed belo
 .PARAMETER Core
 Runs only the tests with the tag Core. The module is imported from the package folder and is not installed.
 
-.PARAMETER Soak
-Runs only the tests with the tag Soak, which are otherwise left out.
+.PARAMETER Examples
+Runs only the examples of the help, which are otherwise left out.
 
 .PARAMETER Wine
 Runs only the tests with the tag Wine, which are otherwise left out. Run "tests/Lab/lab fetch wine" first.
@@ -24,6 +24,9 @@ The version that must run the tests, such as 7.4.
 .PARAMETER Tls12
 Limits TLS to version 1.2, as on Windows 10 and macOS. Works only on Linux.
 
+.PARAMETER SkipReason
+Why the lab is not available. The tests that need hosts report it.
+
 .PARAMETER ResultPath
 The file for a JUnit XML report.
 #>
@@ -32,10 +35,11 @@ param(
     [Parameter(Mandatory)] [string] $Pester,
     [Parameter(Mandatory)] [string] $Package,
     [Parameter(ParameterSetName = 'Core')] [switch] $Core,
-    [Parameter(ParameterSetName = 'Soak')] [switch] $Soak,
+    [Parameter(ParameterSetName = 'Examples')] [switch] $Examples,
     [Parameter(ParameterSetName = 'Wine')] [switch] $Wine,
     [string] $PowerShellVersion,
     [switch] $Tls12,
+    [string] $SkipReason,
     [string] $ResultPath
 )
 
@@ -60,13 +64,15 @@ else {
     Install-PSResource EtcdHa -Repository EtcdHaPackage -Reinstall
 }
 
+$env:ETCDHA_TEST_SKIP_REASON = $SkipReason ? $SkipReason : $null
 $env:ETCDHA_TEST_POWERSHELL = $PowerShellVersion
 $env:ETCDHA_TEST_TLS = if ($Tls12) { 'Tls12' } else { 'Tls13' }
 
 Import-Module $Pester
 $configuration = New-PesterConfiguration
 $configuration.Run.PassThru = $true
-$tag = if ($Core) { 'Core' } elseif ($Soak) { 'Soak' } elseif ($Wine) { 'Wine' }
+$configuration.Output.Verbosity = 'Detailed'
+$tag = if ($Core) { 'Core' } elseif ($Examples) { 'Examples' } elseif ($Wine) { 'Wine' }
 if ($tag) {
     # Discovery takes seconds in the files that read all the help.
     $configuration.Run.Path = @((Select-String "-Tag $tag" "$PSScriptRoot/*.Tests.ps1" -List).Path)
@@ -74,7 +80,7 @@ if ($tag) {
 }
 else {
     $configuration.Run.Path = $PSScriptRoot
-    $configuration.Filter.ExcludeTag = 'Soak', 'Wine'
+    $configuration.Filter.ExcludeTag = 'Examples', 'Wine'
 }
 
 if ($ResultPath) {

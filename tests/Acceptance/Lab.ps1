@@ -5,7 +5,8 @@ function Test-InsideLab { $env:ETCDHA_LAB -eq '1' }
 
 # Skips the running test outside the lab, with the reason.
 function Assert-InsideLab {
-    if (-not (Test-InsideLab)) { Set-ItResult -Skipped -Because 'it needs the lab''s hosts: run it inside tests/Lab/lab exec' }
+    $reason = $env:ETCDHA_TEST_SKIP_REASON ?? 'it needs the lab''s hosts: run it inside tests/Lab/lab exec'
+    if (-not (Test-InsideLab)) { Set-ItResult -Skipped -Because $reason }
 }
 
 # The lab's hosts as a topology. Kubernetes 1.33 is the newest whose etcd, 3.5, the lab has; the tag is that of the lab's image.
@@ -13,7 +14,7 @@ function New-LabTopology {
     $tag = ($env:ETCDHA_LAB_IMAGES -split ' ' -match '/etcd:3\.5\.' | Select-Object -Last 1) -replace '.*:'
     $hosts = $env:ETCDHA_LAB_HOSTS -split ' ' | Select-Object -First 3
     $hosts | ForEach-Object { $name, $address = $_ -split '='; New-EtcdMember $name $address } |
-        New-EtcdTopology -KubernetesVersion v1.33.13 -ImageTag $tag -KeyAlgorithm ECDSA-P256 -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS
+        New-EtcdTopology -KubernetesVersion v1.33.13 -ImageTag $tag -KeyAlgorithm ECDSA-P256 -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS @args
 }
 
 # Runs the lab's own command: off, on, reset, ssh.
