@@ -11,21 +11,24 @@ Requires only the .NET SDK, which downloads the PowerShell version in .config/do
 The lab requires Debian and root. It installs its other dependencies from the machine's Debian mirror.
 
 .PARAMETER Task
-Build     Builds the solution. You can then import ./EtcdHa.psd1.
+Build     Builds the solution with the analyzers. You can then import ./EtcdHa.psd1.
 Unit      Runs the unit tests. They need neither root nor a network, and run on any operating system.
-Test      Runs the unit, integration, acceptance and lab tests, and a share of the soak tests.
-Soak      Runs all long tests.
-          The three test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
+Test      Runs the unit tests, the core Pester tests, and the life of one cluster on the lab. Without the lab, runs the demonstration.
+CI        Runs Test, the integration tests, a cluster on real Kubernetes, four kills, fixed sequences, and Format. Needs the lab.
+Soak      Runs all other tests. Needs the lab.
+          The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
+Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
 Mutation  Runs Stryker.NET on the quorum, start and identity rules. See tests/Mutation.md.
 Package   Creates the module folder output/EtcdHa/<version>, and output/EtcdHa.<version>.nupkg for Install-PSResource.
 Docs      Builds the documentation site in output/site. Fails if a link is broken.
-Format    Checks the code style. Changes nothing.
+Format    Checks the code style and runs the analyzers. Changes nothing.
 Lab       Starts three hosts on this machine, builds an etcd cluster on them, and shows its health.
+          Where the hosts cannot start, runs examples/Invoke-EtcdDemo.ps1 instead.
 LabDown   Stops and removes the lab hosts.
 Benchmark Compares the module with other tools on seven lab hosts. Prints a table and writes output/speed.json and speed.svg.
 
-.PARAMETER Configuration
-Debug (default) or Release; Package always uses Release.
+.PARAMETER Part
+The parts of Test, CI, Soak or Approve to run, separated by commas. tests/Tiers.ps1 lists them. Default: all.
 
 .PARAMETER Scenario
 The scenarios that Benchmark measures. docs/speed.md lists them. Default: all.
@@ -33,24 +36,17 @@ The scenarios that Benchmark measures. docs/speed.md lists them. Default: all.
 .PARAMETER KubernetesPath
 A folder with kubelet, kubeadm, kubectl, kube-apiserver, kube-controller-manager and kube-scheduler for the lab.
 By default, the lab installs them from conda-forge with the micromamba or conda on the PATH.
-
-.PARAMETER Commit
-The commit hash that selects the share of soak tests for Test. Default: the commit that is checked out.
 #>
 [CmdletBinding()]
 param(
-    [ValidateSet('Build', 'Unit', 'Test', 'Soak', 'Mutation', 'Package', 'Docs', 'Format', 'Lab', 'LabDown', 'Benchmark')]
+    [ValidateSet('Build', 'Unit', 'Test', 'CI', 'Soak', 'Approve', 'Mutation', 'Package', 'Docs', 'Format', 'Lab', 'LabDown', 'Benchmark')]
     [string] $Task = 'Build',
 
-    [ValidateSet('Debug', 'Release')]
-    [string] $Configuration = 'Debug',
+    [string[]] $Part = @(),
 
     [string[]] $Scenario = @(),
 
-    [string] $KubernetesPath,
-
-    [ValidatePattern('^[0-9a-f]+$')]
-    [string] $Commit
+    [string] $KubernetesPath
 )
 
 $ErrorActionPreference = 'Stop'
@@ -61,6 +57,7 @@ $results = "$root/output/test-results"
 $pester = "$root/output/pester/6.2.0"
 # The command that starts this PowerShell. The .NET tool has no executable, so it is started through dotnet.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
+$format = 'dotnet', 'format', "$root/EtcdHa.sln", '--verify-no-changes', '--no-restore'
 if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($KubernetesPath) }
 Import-Module "$root/tests/TestRunner.psm1" -Force
 
@@ -76,19 +73,39 @@ function Invoke-Quietly {
     $program, [string[]] $arguments = $args
     $log = & $program @arguments 2>&1
     if ($LASTEXITCODE -ne 0) {
-        $log | Out-String
+        $log | Out-Host
         throw "$args failed with exit code $LASTEXITCODE."
     }
 }
 
-function Invoke-Build {
-    param([string] $Project = 'EtcdHa.sln', [string[]] $Argument = @('-c', $Configuration))
-    "Building $Project"
-    Invoke-Quietly dotnet build "$root/$Project" -v quiet -nologo @Argument
+function New-Step {
+    param([string] $Name, [string[]] $Command, [string] $Lane)
+    @{ Name = $Name; Command = $Command; Lane = $Lane; NoReport = $true }
 }
 
-function Test-LabPossible {
-    $IsLinux -and [Environment]::UserName -eq 'root' -and (Test-Path /etc/debian_version)
+# Runs set-up steps at the same time, and stops the build if one fails.
+function Invoke-Step {
+    param([hashtable[]] $Step)
+    $failed = Invoke-Job $Step "$root/output/logs" -ThrottleLimit 4 | Where-Object Outcome -EQ Failed | Select-Object -First 1
+    if ($failed) {
+        Write-Host $failed.Message
+        throw "The step $($failed.Name) failed."
+    }
+}
+
+# The analyzers take half of the build time, so only Build and Format run them.
+function New-BuildStep {
+    param([string] $Project = 'EtcdHa.sln', [switch] $Analyze)
+    New-Step build ('dotnet', 'build', "$root/$Project", '-c', 'Release', '-nologo', '-nodeReuse:false', "-p:RunAnalyzers=$Analyze")
+}
+
+# Returns why the lab's hosts cannot start on this machine, or nothing.
+function Get-LabObstacle {
+    if (-not $IsLinux) { return 'this machine does not run Linux' }
+    if (-not (Select-String '^ID="?debian"?$' /etc/os-release -Quiet -ErrorAction Ignore)) { return 'this machine does not run Debian' }
+    if (-not [Environment]::IsPrivilegedProcess) { return 'this user is not root' }
+    $message = & $lab check 2>&1
+    if ($LASTEXITCODE -ne 0) { "$($message | Select-Object -Last 1)" -replace '^lab: ' }
 }
 
 function Test-Conda {
@@ -102,98 +119,11 @@ function Get-Lab {
 }
 
 # Always creates new hosts, because the disks of a killed run can still contain an injected fault.
-function Start-Lab {
-    param([string[]] $Command, [int] $HostCount)
-    Invoke-Quietly @Command down
-    Invoke-Quietly @Command up --hosts $HostCount
-}
-
-# Each xUnit test project is an executable.
-$core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
-function Get-TestProgram {
-    param([string] $Project)
-    'dotnet', 'exec', "$root/tests/$Project/bin/$Configuration/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
-}
-
-# Lists a test program's classes or methods.
-function Find-Test {
-    param([string] $Project, [string] $Kind, [string[]] $Filter)
-    $program = Get-TestProgram $Project
-    Invoke-Program @program -list "$Kind/json" @Filter | ConvertFrom-Json
-}
-
-function New-XunitJob {
-    param([string] $Name, [string] $Project, [string[]] $Filter)
-    # The etcd processes of the labs are processes of this machine too. Tests that look for processes must not see them.
-    $isolation = if ($Project -eq $core -and $Task -ne 'Unit' -and (Test-LabPossible)) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' }
-    @{ Name = $Name; Command = @($isolation | Where-Object { $_ }) + (Get-TestProgram $Project) + $Filter + '-reporter', 'verbose', '-result-junit' }
-}
-
-# Each job installs the package into a home folder of its own.
-function New-PesterJob {
-    param([string] $Name, [string[]] $PowerShell, [string[]] $Argument = @())
-    $homeFolder = New-Item -ItemType Directory "$root/output/home/$Name" -Force
-    $script = '-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output"
-    @{ Name = $Name; Command = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" }) + $PowerShell + $script + $Argument + '-ResultPath' }
-}
-
-# Creates a job that runs the core acceptance tests on an older PowerShell.
-function New-OlderPowerShellJob {
-    param([string] $Version, [string[]] $Argument = @())
-    if (-not $IsLinux) { return @{ Name = "acceptance-$Version"; Skip = "PowerShell $Version is installed only on Linux" } }
-    if ($Version -eq '7.5' -and -not (Test-Conda)) { return @{ Name = "acceptance-$Version"; Skip = 'needs micromamba or conda on the PATH' } }
-    $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell"
-    New-PesterJob "acceptance-$Version" $program ($Argument + '-Core', '-PowerShellVersion', $Version)
-}
-
-# Splits lab tests into several jobs, so that both labs finish at about the same time.
-function Split-LabJob {
-    param([string] $Name, [string] $Option, [string[]] $Value, [int] $Count, [string[]] $Filter)
-    $Value | Where-Object { $_ } | Group-Object { $Value.IndexOf($_) % $Count + 1 } | ForEach-Object {
-        New-XunitJob "$Name-$($_.Name)" $inLab ($Filter + ($_.Group | ForEach-Object { $Option, $_ }))
-    }
-}
-
-# Runs jobs on two labs. The jobs in $Local keep both cores busy, so they finish before any test waits for a cluster.
-function Invoke-OnLab {
-    param([hashtable[]] $Local, [hashtable[]] $OnHosts)
-    $labs = @(if (Test-LabPossible) { 'etcdha-test1', 'etcdha-test2' })
-    try {
-        $workers = foreach ($name in $labs) {
-            Start-Lab (Get-Lab $name) -HostCount 5 | Out-Host
-            # A job that hangs fails with the end of its log, instead of using up the time limit of CI.
-            @{ Prefix = (Get-Lab $name) + 'exec', 'timeout', '--foreground', '--verbose', '--kill-after=10', ($Task -eq 'Soak' ? '2h' : '40m') }
-        }
-        if ($Local) { Invoke-TestJob $Local ($workers ?? @{}) $results }
-        Invoke-TestJob $OnHosts ($workers ?? @{}) $results
-    }
-    finally {
-        foreach ($name in $labs) {
-            $command = Get-Lab $name
-            Invoke-Quietly @command down | Out-Host
-        }
-    }
-}
-
-function Initialize-Test {
-    # Test processes are short-lived and share few cores, so profiling for the JIT and spinning threads only cost time.
-    $env:DOTNET_TieredPGO = $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = '0'
-    Invoke-Build
-    if (Test-Path $results) { Remove-Item $results -Recurse }
-    $null = New-Item -ItemType Directory $results
-    if ($Task -eq 'Unit') { return }
-
-    Invoke-Package
-    if (-not (Test-Path $pester)) { Invoke-Quietly dotnet package download "Pester@$(Split-Path $pester -Leaf)" --output "$root/output" }
-    if (-not (Test-LabPossible)) { return }
-
-    'Preparing the lab'
-    Invoke-Quietly $lab tools
-
-    # Tests are skipped only if there is no source of Kubernetes. Any other failure here ends the run.
-    if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { Invoke-Quietly $lab fetch real }
-    if (Test-Conda) { Invoke-Quietly $lab fetch 1.17.5 }
-    if (Test-Conda) { Invoke-Quietly $lab fetch s3 }
+function New-LabStep {
+    param([string] $Name, [int] $HostCount)
+    $command = Get-Lab $Name
+    Invoke-Quietly @command down
+    New-Step $Name ($command + 'up', '--hosts', $HostCount) -Lane lab
 }
 
 function Complete-Test {
@@ -204,94 +134,88 @@ function Complete-Test {
     if ($Result.Outcome -contains 'Failed') { exit 1 }
 }
 
-# Creates jobs for the named soak tests. The core tests download kubeadm, so they run outside the lab's network.
-function New-SoakJob {
-    param([string[]] $Test, [int] $LabJobCount)
-    $byProject = $Test | Group-Object { $_ -replace '(?<=Tests)\..*' } -AsHashTable -AsString
-    Split-LabJob soak-lab -Option '-method' -Value $byProject['EtcdHa.Lab.Tests'] -Count $LabJobCount
-    foreach ($project in $core, $cmdlets | Where-Object { $byProject[$_] }) {
-        (New-XunitJob "soak-$project" $project ($byProject[$project] | ForEach-Object { '-method', $_ })) + @{ Outside = $true }
+# Builds, prepares what the parts need, and returns the results of their jobs.
+function Invoke-Part {
+    param([hashtable[]] $Selected)
+    $needs = @($Selected.Needs | Select-Object -Unique)
+    $labs = @(if ('lab' -in $needs -and -not $obstacle) { 1..($Task -eq 'Test' ? 1 : 2) | ForEach-Object { "etcdha-test$_" } })
+    try {
+        Invoke-Step @(
+            New-BuildStep
+            $labs | ForEach-Object { New-LabStep $_ -HostCount 5 }
+            $needs | ForEach-Object { New-DownloadStep $_ }
+        )
+        if ($Task -ne 'Unit') { New-Package }
+        $prefixes = @($labs | ForEach-Object { @{ Prefix = (Get-Lab $_) + 'exec' } })
+
+        # A job that hangs fails with the end of its log, instead of using up the time limit of CI.
+        Invoke-Job ($Selected | ForEach-Object { & $_.Jobs }) $results -Lab $prefixes -TimeLimit ($Task -eq 'Soak' ? '0:45:00' : '0:25:00')
     }
-    if ($byProject['Acceptance']) { New-PesterJob soak-acceptance $pwsh '-Soak' }
-    if ($byProject['Wine']) { New-WineJob }
-}
-
-# Wine is downloaded here, because the job runs inside the lab's network.
-function New-WineJob {
-    if (-not (Test-LabPossible) -or [Runtime.InteropServices.RuntimeInformation]::OSArchitecture -ne 'X64') {
-        return @{ Name = 'soak-wine'; Skip = 'Wine needs the lab on an x86-64 machine' }
+    finally {
+        foreach ($name in $labs) {
+            $command = Get-Lab $name
+            Invoke-Quietly @command down
+        }
     }
-    Invoke-Quietly $lab fetch wine | Out-Host
-    New-PesterJob soak-wine $pwsh '-Wine'
 }
 
-# The Pester tests with the tag Soak count as one test, and so do those with the tag Wine.
-function Find-SoakTest {
-    $core, $cmdlets, $inLab | ForEach-Object { Find-Test $_ methods '-trait', 'tier=soak' }
-    'Acceptance', 'Wine'
-}
+function Invoke-Tier {
+    $obstacle = if ($Task -ne 'Unit') { Get-LabObstacle }
+    . "$root/tests/Tiers.ps1"
+    $parts = $tiers[$Task]
 
-function Invoke-Unit {
-    Initialize-Test
-    $jobs = $core, $cmdlets | ForEach-Object { New-XunitJob $_ $_ '-trait-', 'tier=integration', '-trait-', 'tier=soak' }
-    Complete-Test (Invoke-TestJob $jobs @{}, @{} $results)
-}
+    # "pwsh -File" passes a list as one string.
+    $names = @($Part -split ',' | Where-Object { $_ } | Select-Object -Unique)
+    if ($unknown = $names | Where-Object { $_ -notin $parts.Keys }) {
+        throw "-Task $Task has no part $($unknown -join ', '). Its parts are: $($parts.Keys -join ', ')."
+    }
 
-function Invoke-Test {
-    Initialize-Test
-    $hash = if ($Commit) { $Commit } elseif (Test-Path "$root/.git") { git -C $root rev-parse --short=7 HEAD } else { '0' }
-    $share = Select-SoakShare (Find-SoakTest) $hash
-    "Commit $hash selects share $($share.Number) of $($share.Count) of the soak tests:"
-    $share.Tests | ForEach-Object { "  $_" }
+    # Test processes are short-lived and share few cores, so profiling for the JIT and spinning threads only cost time.
+    $env:DOTNET_TieredPGO = $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = '0'
+    if (Test-Path $results) { Remove-Item $results -Recurse }
+    $null = New-Item -ItemType Directory $results
 
-    $short, $real = ('-trait-', 'tier=soak'), 'EtcdHa.Lab.Tests.RealKubernetesTests'
-    $onHosts = @(
-        New-XunitJob real-kubernetes $inLab ($short + '-class', $real)
-        New-XunitJob shared-cluster $inLab ($short + '-trait', 'cluster=shared')
-        New-SoakJob $share.Tests -LabJobCount 2
-        New-PesterJob acceptance $pwsh
-        Split-LabJob own-cluster -Option '-class' -Value (Find-Test $inLab classes ($short + '-trait-', 'cluster=shared', '-class-', $real)) -Count 6 -Filter $short
-        New-OlderPowerShellJob 7.4 '-Tls12'
-        New-OlderPowerShellJob 7.5
-    )
-    # Many integration tests of the core wait for other processes, so they get more threads than there are cores.
-    $local = (New-XunitJob $core $core ($short + '-maxThreads', '2.0x')), (New-XunitJob $cmdlets $cmdlets $short)
-    Complete-Test (Invoke-OnLab -Local $local -OnHosts $onHosts)
-}
-
-function Invoke-Soak {
-    Initialize-Test
-    $env:ETCDHA_SEQUENCE_MINUTES ??= '20'
-    Complete-Test (Invoke-OnLab -OnHosts (New-SoakJob (Find-SoakTest) -LabJobCount 24))
+    $approve = $env:ETCDHA_APPROVE
+    $result = try {
+        if ($obstacle -and ($Task -in 'CI', 'Soak' -or $env:CI -eq 'true')) { throw "The lab cannot start, because $obstacle." }
+        if ($obstacle) { Write-Host "The lab cannot start, because $obstacle. The lab tests are skipped." }
+        $env:ETCDHA_APPROVE = if ($Task -eq 'Approve') { '1' }
+        Invoke-Part (($names ? $names : $parts.Keys) | ForEach-Object { $parts[$_] })
+    }
+    catch { New-TestResult set-up set-up set-up Failed 0 "$_" }
+    finally { $env:ETCDHA_APPROVE = $approve }
+    Complete-Test $result
 }
 
 # Precompiles the assemblies that dominate startup time, for this platform. Other platforms load the portable assemblies.
+# The next build removes the result from bin/.
 function Add-ReadyToRun {
-    param([string] $Bin)
     $dotnet, $runtime = [Environment]::Version, [Runtime.InteropServices.RuntimeInformation]::RuntimeIdentifier
     $package = "microsoft.netcore.app.crossgen2.$runtime"
     $compiler = "$root/output/$package/$dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
-    if (-not (Test-Path $compiler)) { $null = dotnet package download "$package@$dotnet" --output "$root/output" 2>&1 }
+    if (-not (Test-Path $compiler)) {
+        $null = Invoke-Job (New-Step download-crossgen ('dotnet', 'package', 'download', "$package@$dotnet", '--output', "$root/output")) "$root/output/logs"
+    }
     if (-not (Test-Path $compiler)) {
         Write-Warning "Could not download $package $dotnet. The module works without precompiled assemblies, but its first command takes a second longer."
         return
     }
     if (-not $IsWindows) { Invoke-Program chmod +x $compiler }
-    $target = New-Item -ItemType Directory "$Bin/Dependencies/net$($dotnet.Major)-$runtime"
-    $references = (Split-Path ([object].Assembly.Location)), $Bin, "$Bin/Dependencies" | ForEach-Object { "--reference=$_/*.dll" }
-    foreach ($name in 'EtcdHa.Core', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client') {
-        $null = Invoke-Program $compiler "$Bin/Dependencies/$name.dll" --optimize --out "$target/$name.dll" @references
-    }
+    $dependencies = "$root/bin/Dependencies"
+    $target = New-Item -ItemType Directory "$dependencies/net$($dotnet.Major)-$runtime" -Force
+    $references = (Split-Path ([object].Assembly.Location)), "$root/bin", $dependencies | ForEach-Object { "--reference=$_/*.dll" }
+    Invoke-Step ('EtcdHa.Core', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client' | ForEach-Object {
+            New-Step "precompile-$_" ($compiler, "$dependencies/$_.dll", '--optimize', '--out', "$target/$_.dll" + $references)
+        })
 }
 
-function Invoke-Package {
+# Packages the built module. The package is a copy of bin/, so the tests that load bin/ run the same files.
+function New-Package {
+    Add-ReadyToRun
     $target = "$root/output/EtcdHa/$version"
-    if (Test-Path $target) { Remove-Item $target -Recurse }
-    # The build writes bin/ into the target folder. The other files of the module are copied below.
-    # Analyzers are skipped: they take most of the build time, and the solution build already runs them.
-    Invoke-Build src/EtcdHa @('-c', 'Release', "-p:ModuleFolder=$target/bin/", '-p:RunAnalyzers=false')
-    Add-ReadyToRun "$target/bin"
-    Copy-Item "$root/EtcdHa.psd1", "$root/en-US" $target -Recurse
+    if (Test-Path $target) { Remove-Item $target -Recurse -ProgressAction SilentlyContinue }
+    $null = New-Item -ItemType Directory $target
+    Copy-Item "$root/EtcdHa.psd1", "$root/bin", "$root/en-US" $target -Recurse -ProgressAction SilentlyContinue
     Copy-Item "$root/tests/Cluster" "$target/Tests" -Recurse
 
     # The release notes are the first section of the changelog.
@@ -300,11 +224,16 @@ function Invoke-Package {
     Remove-Item "$root/output/EtcdHa.*.nupkg"
     Compress-PSResource $target "$root/output"
     $package = Get-Item "$root/output/EtcdHa.$version.nupkg"
-    "Packaged $target and $($package.Name) ({0:0.0} MB)" -f ($package.Length / 1MB)
+    Write-Host ("Packaged $target and $($package.Name) ({0:0.0} MB)" -f ($package.Length / 1MB))
+}
+
+function Invoke-Package {
+    Invoke-Step (New-BuildStep src/EtcdHa)
+    New-Package
 }
 
 function Invoke-Docs {
-    Invoke-Build src/EtcdHa.HelpBuilder @('-c', $Configuration, '-p:RunAnalyzers=false')
+    Invoke-Step (New-BuildStep src/EtcdHa.HelpBuilder)
     $site = "$root/output/site"
     if (Test-Path $site) { Remove-Item $site -Recurse -Force }
     # dotnet finds the DocFX version through the current folder. DocFX reports a broken link as a warning.
@@ -315,23 +244,25 @@ function Invoke-Docs {
 }
 
 function Invoke-Lab {
-    if (-not (Test-LabPossible)) { throw 'The lab requires Debian and root. To use your own hosts, see docs/runbooks/install.md.' }
-    Invoke-Build src/EtcdHa @('-c', $Configuration, '-p:RunAnalyzers=false')
+    if ($obstacle = Get-LabObstacle) {
+        "The lab's hosts cannot start, because $obstacle. Running a local demonstration instead."
+        Invoke-Step (New-BuildStep src/EtcdHa)
+        Import-Module "$root/EtcdHa.psd1"
+        & "$root/examples/Invoke-EtcdDemo.ps1"
+        return
+    }
+
     'Starting three hosts. The first run also downloads and builds their disks.'
     $null = & $lab status 2>&1
     $kubelet = @()
-    if ($LASTEXITCODE -ne 0) {
-        # No lab is up, so the kubelet can be chosen.
-        $reason = "$(& $lab fetch real 2>&1 | Select-Object -Last 1)" -replace '^lab: '
-        if ($LASTEXITCODE -eq 0) { $kubelet = '--kubelet', 'real' }
-        elseif ($KubernetesPath) { throw "-KubernetesPath cannot be used: $reason" }
-        else { Write-Host "Using the stand-in kubelet: $reason" }
-    }
-    else {
+    if ($LASTEXITCODE -eq 0) {
         $running = & $lab exec printenv ETCDHA_LAB_KUBELET
         "Using the hosts that are already running (kubelet: $running). For new hosts, run tests/Lab/lab down first."
     }
-    Invoke-Quietly $lab up @kubelet
+    elseif ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { $kubelet = '--kubelet', 'real' }
+    else { 'Using the stand-in kubelet, because neither micromamba nor conda is on the PATH.' }
+    Invoke-Step (New-BuildStep src/EtcdHa), (New-Step start-hosts (($lab, 'up') + $kubelet))
+
     # A cluster is bootstrapped once, so new hosts need a new staging folder.
     $hasData = 'infra0', 'infra1', 'infra2' | Where-Object { & $lab ssh $_ sudo test -d /var/lib/etcd/member; $LASTEXITCODE -eq 0 }
     if (-not $hasData -and (Test-Path "$root/output/lab-staging")) { Remove-Item "$root/output/lab-staging" -Recurse -Force }
@@ -350,20 +281,20 @@ The hosts are still running.
 }
 
 function Invoke-Mutation {
-    Invoke-Build src/EtcdHa.Core @('-c', 'Debug')
+    Invoke-Quietly dotnet build "$root/src/EtcdHa.Core" -p:RunAnalyzers=false
     Push-Location "$root/tests/Mutation/Tests"
     try { Invoke-Program dotnet tool exec -y dotnet-stryker '--' --skip-version-check --output "$root/output/mutation" }
     finally { Pop-Location }
 }
 
 function Invoke-Benchmark {
-    if (-not (Test-LabPossible)) { throw 'The benchmark runs on the lab, which requires Debian and root.' }
-    Invoke-Package
-    Invoke-Build tests/EtcdHa.Benchmarks @('-c', 'Release', '-p:RunAnalyzers=false')
+    if ($obstacle = Get-LabObstacle) { throw "The benchmark runs on the lab, which cannot start, because $obstacle." }
+    Invoke-Step (New-BuildStep)
+    New-Package
     $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
     $own = Get-Lab etcdha-benchmark
     try {
-        Start-Lab $own -HostCount 7
+        Invoke-Step (New-LabStep etcdha-benchmark -HostCount 7)
         Invoke-Program @own exec @runner "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" @Scenario
     }
     finally {
@@ -372,14 +303,12 @@ function Invoke-Benchmark {
 }
 
 switch ($Task) {
-    'Build' { Invoke-Build }
-    'Unit' { Invoke-Unit }
-    'Test' { Invoke-Test }
-    'Soak' { Invoke-Soak }
+    'Build' { Invoke-Step (New-BuildStep -Analyze) }
+    { $_ -in 'Unit', 'Test', 'CI', 'Soak', 'Approve' } { Invoke-Tier }
     'Mutation' { Invoke-Mutation }
     'Package' { Invoke-Package }
     'Docs' { Invoke-Docs }
-    'Format' { Invoke-Program dotnet format "$root/EtcdHa.sln" --verify-no-changes }
+    'Format' { Invoke-Step (New-BuildStep); Invoke-Step (New-Step format $format) }
     'Lab' { Invoke-Lab }
     'LabDown' { Invoke-Program $lab down }
     'Benchmark' { Invoke-Benchmark }

@@ -1,56 +1,121 @@
 #requires -Version 7.4
-# Runs test programs for build.ps1 and reports their results. Every test runs once: a failure is never retried.
+# Runs programs for build.ps1 and reports their results. Every test runs once: a failure is never retried.
 $ErrorActionPreference = 'Stop'
+$clock = [Diagnostics.Stopwatch]::StartNew()
 
 <#
 .SYNOPSIS
-Selects about two of the soak tests by a commit hash. Over many commits, every soak test is selected.
-#>
-function Select-SoakShare {
-    param([string[]] $Test, [string] $Commit)
-    $count = [Math]::Max(1, [Math]::Ceiling($Test.Count / 2))
-    $index = [Convert]::ToUInt32($Commit.PadRight(7, '0').Substring(0, 7), 16) % $count
-    $sorted = [Collections.Generic.SortedSet[string]]::new($Test, [StringComparer]::Ordinal)
-    $position = 0
-    [pscustomobject] @{ Number = $index + 1; Count = $count; Tests = @($sorted | Where-Object { $position++ % $count -eq $index }) }
-}
-
-<#
-.SYNOPSIS
-Runs jobs on a number of workers. Each worker takes the next job when it is free.
+Runs jobs in their order, several at a time. Prints a line when a job ends, and shows the running jobs while none ends.
 
 .PARAMETER Job
-Hash tables. Name: unique, and valid as a file name. Command: the program and its arguments, to which the path of the JUnit report
-is appended. Outside: true if the job must not get the worker's prefix. Skip: the reason why the job cannot run.
+Hash tables with these keys:
+  Name      Unique, and valid as a file name.
+  Command   The program and its arguments. The path of the JUnit report is appended.
+  NoReport  The program writes no report. The job counts as one test, which passes if the exit code is 0.
+  OnLab     The job waits for a free lab and runs inside it.
+  Lane      Jobs with the same lane run one after another.
+  Skip      The reason why the job cannot run.
 
-.PARAMETER Worker
-Hash tables. Prefix: what the worker puts before each command, such as "lab exec".
-
-.PARAMETER ResultPath
+.PARAMETER LogPath
 The folder for each job's log and report.
+
+.PARAMETER Lab
+Hash tables. Prefix: the command that runs a program inside that lab. Without a lab, jobs with OnLab run outside.
+
+.PARAMETER TimeLimit
+A job that takes longer is killed and fails.
 
 .OUTPUTS
 One result for each test: Job, Class, Name, Outcome (Passed, Failed or Skipped), Seconds, Message.
 #>
-function Invoke-TestJob {
-    param([hashtable[]] $Job, [hashtable[]] $Worker, [string] $ResultPath)
+function Invoke-Job {
+    param(
+        [hashtable[]] $Job,
+        [string] $LogPath,
+        [hashtable[]] $Lab = @(),
+        [int] $ThrottleLimit = 2,
+        [timespan] $TimeLimit = '0:45:00',
+        [timespan] $ProgressInterval = '0:0:20'
+    )
+    $null = New-Item -ItemType Directory $LogPath -Force
     $Job | Where-Object { $_.Skip } | ForEach-Object { New-TestResult $_.Name $_.Name $_.Name Skipped 0 $_.Skip }
-    $queue = [Collections.Concurrent.ConcurrentQueue[hashtable]]::new([hashtable[]] $Job.Where({ -not $_.Skip }))
-    $Worker | ForEach-Object -Parallel {
-        $next = $null
-        while (($using:queue).TryDequeue([ref] $next)) {
-            $path = Join-Path $using:ResultPath $next.Name
-            $program, [string[]] $arguments = @(if ($_.Prefix -and -not $next.Outside) { $_.Prefix }) + $next.Command + "$path.xml"
-            $clock = [Diagnostics.Stopwatch]::StartNew()
-            $global:LASTEXITCODE = -1
-            try { & $program @arguments *> "$path.log" } catch { "$_" | Add-Content "$path.log" }
-            @{ Name = $next.Name; Path = $path; ExitCode = $LASTEXITCODE; Seconds = $clock.Elapsed.TotalSeconds }
+    $waiting = [Collections.Generic.List[hashtable]] @($Job | Where-Object { -not $_.Skip })
+    $running = [Collections.Generic.List[hashtable]]::new()
+    $silence = [Diagnostics.Stopwatch]::StartNew()
+    try {
+        while ($waiting.Count + $running.Count -gt 0) {
+            foreach ($next in @($waiting)) {
+                $freeLab = $Lab | Where-Object { $_ -notin $running.Lab } | Select-Object -First 1
+                $waitsForLab = $next.OnLab -and $Lab -and -not $freeLab
+                $waitsForLane = $next.Lane -and $next.Lane -in $running.Job.Lane
+                if ($running.Count -ge $ThrottleLimit -or $waitsForLab -or $waitsForLane) { continue }
+                $running.Add((Start-Run $next (Join-Path $LogPath $next.Name) ($next.OnLab ? $freeLab : $null)))
+                $null = $waiting.Remove($next)
+            }
+
+            while (-not $running.Where({ $_.Process.HasExited -or $_.Clock.Elapsed -gt $TimeLimit })) {
+                if ($silence.Elapsed -ge $ProgressInterval) {
+                    $running | ForEach-Object { Write-RunLine $_ "... $(Get-LastLine $_)" }
+                    $silence.Restart()
+                }
+                [Threading.Thread]::Sleep(200)
+            }
+
+            foreach ($run in $running.Where({ $_.Process.HasExited -or $_.Clock.Elapsed -gt $TimeLimit })) {
+                $null = $running.Remove($run)
+                $results = @(Read-Result $run (Stop-Run $run))
+                Write-RunLine $run ($run.Job.NoReport ? ($results.Outcome -eq 'Passed' ? 'done' : 'FAILED') : (Format-TestCount $results))
+                $silence.Restart()
+                $results
+            }
         }
-    } | ForEach-Object {
-        $results = @(Read-TestReport $_.Name $_.Path $_.ExitCode)
-        Write-Host ('{0,-28} {1,5:0} s   {2}' -f $_.Name, $_.Seconds, (Format-TestCount $results))
-        $results
     }
+    finally {
+        foreach ($run in $running) { $null = Stop-Run $run }
+    }
+}
+
+function Start-Run {
+    param([hashtable] $Job, [string] $Path, [hashtable] $Lab)
+    $program, [string[]] $arguments = @(if ($Lab) { $Lab.Prefix }) + $Job.Command + @(if (-not $Job.NoReport) { "$Path.xml" })
+    $start = [Diagnostics.ProcessStartInfo]::new($program, [string[]] @($arguments | Where-Object { $null -ne $_ }))
+    $start.RedirectStandardInput = $start.RedirectStandardOutput = $start.RedirectStandardError = $true
+    $process = [Diagnostics.Process]::Start($start)
+    $process.StandardInput.Close()
+
+    # Without a buffer, the log can be read while the job runs.
+    $log = [IO.Stream]::Synchronized([IO.FileStream]::new("$Path.log", 'Create', 'Write', 'ReadWrite', 0))
+    $copies = $process.StandardOutput.BaseStream.CopyToAsync($log), $process.StandardError.BaseStream.CopyToAsync($log)
+    @{ Job = $Job; Path = $Path; Lab = $Lab; Process = $process; Log = $log; Copies = $copies; Clock = [Diagnostics.Stopwatch]::StartNew() }
+}
+
+# Returns why the program failed, or nothing.
+function Stop-Run {
+    param([hashtable] $Run)
+    $Run.Clock.Stop()
+    $isKilled = -not $Run.Process.HasExited
+    if ($isKilled) { $Run.Process.Kill($true) }
+
+    # A server that the job started, such as the C# compiler, can keep the output open.
+    $null = [Threading.Tasks.Task]::WhenAll([Threading.Tasks.Task[]] $Run.Copies).Wait(1000)
+    $Run.Log.Dispose()
+    if ($isKilled) { 'Killed at the time limit' } elseif ($Run.Process.ExitCode -ne 0) { "Exit code $($Run.Process.ExitCode)" }
+}
+
+function Write-RunLine {
+    param([hashtable] $Run, [string] $Text)
+    Write-Host ('{0,3:0}:{1:00}  {2,-26} {3,5:0} s  {4}' -f
+        [Math]::Floor($clock.Elapsed.TotalMinutes), $clock.Elapsed.Seconds, $Run.Job.Name, $Run.Clock.Elapsed.TotalSeconds, $Text)
+}
+
+function Get-LastLine {
+    param([hashtable] $Run)
+    Format-TestName ("$(Get-Content "$($Run.Path).log" -Tail 1)" -replace '\e\[[0-9;]*m| \[STARTING\]$').Trim() -Width 80
+}
+
+function Format-TestName {
+    param([string] $Name, [int] $Width)
+    $Name -replace '^EtcdHa\.(\w+\.)?Tests\.' -replace "(?s)^(.{$($Width - 3)}).{4,}", '$1...'
 }
 
 function New-TestResult {
@@ -58,22 +123,25 @@ function New-TestResult {
     [pscustomobject] @{ Job = $Job; Class = $Class; Name = $Name; Outcome = $Outcome; Seconds = $Seconds; Message = $Message }
 }
 
-function Read-TestReport {
-    param([string] $Job, [string] $Path, [int] $ExitCode)
-    $report = try { [xml] (Get-Content "$Path.xml" -Raw) } catch { }
+function Read-Result {
+    param([hashtable] $Run, [string] $Failure)
+    $job, $path, $seconds = $Run.Job.Name, $Run.Path, $Run.Clock.Elapsed.TotalSeconds
+    if ($Run.Job.NoReport -and -not $Failure) { return New-TestResult $job $job $job Passed $seconds }
+
+    $report = try { [xml] (Get-Content "$path.xml" -Raw) } catch { }
     $results = @(foreach ($case in ${report}?.SelectNodes('//testcase')) {
-            $failure, $skipped = $case.SelectSingleNode('failure|error'), $case.SelectSingleNode('skipped')
-            $outcome = if ($failure) { 'Failed' } elseif ($skipped -or $case.GetAttribute('status') -notin '', 'Passed') { 'Skipped' } else { 'Passed' }
-            $message = if ($detail = $failure ?? $skipped) { "$($detail.GetAttribute('message'))`n$($detail.InnerText)".Trim() }
-            New-TestResult $Job $case.GetAttribute('classname') $case.GetAttribute('name') $outcome $case.GetAttribute('time') $message
+            $failed, $skipped = $case.SelectSingleNode('failure|error'), $case.SelectSingleNode('skipped')
+            $outcome = if ($failed) { 'Failed' } elseif ($skipped -or $case.GetAttribute('status') -notin '', 'Passed') { 'Skipped' } else { 'Passed' }
+            $message = if ($detail = $failed ?? $skipped) { "$($detail.GetAttribute('message'))`n$($detail.InnerText)".Trim() }
+            New-TestResult $job $case.GetAttribute('classname') $case.GetAttribute('name') $outcome $case.GetAttribute('time') $message
         })
     $results
 
     # A crash, a failed cleanup or a filter that matches nothing is a failure, too.
-    $hasError = $ExitCode -ne 0 -or ${report}?.SelectSingleNode('//testsuite/error | //*[@errors > 0]')
+    $hasError = $Failure -or ${report}?.SelectSingleNode('//testsuite/error | //*[@errors > 0]')
     if (-not $results -or ($hasError -and $results.Outcome -notcontains 'Failed')) {
-        $log = Get-Content "$Path.log" -Tail 30 | Out-String
-        New-TestResult $Job $Job $Job Failed 0 "Exit code $ExitCode after $($results.Count) tests. The end of $Path.log:`n$log"
+        $log = Get-Content "$path.log" -Tail 30 | Out-String
+        New-TestResult $job $job $job Failed $seconds "$($Failure ? $Failure : 'The report is empty or has an error'). The end of $path.log:`n$log"
     }
 }
 
@@ -119,11 +187,11 @@ function Format-TestSummary {
     param([object[]] $Result)
     '', 'The ten slowest tests:'
     $Result | Sort-Object Seconds -Descending -Top 10 | ForEach-Object {
-        '{0,7:0.0} s  {1}' -f $_.Seconds, ($_.Name -replace '^EtcdHa\.(\w+\.)?Tests\.' -replace '(?s)^(.{105}).{4,}', '$1...')
+        '{0,7:0.0} s  {1}' -f $_.Seconds, (Format-TestName $_.Name -Width 108)
     }
     $Result | Where-Object Outcome -EQ Skipped | Group-Object Message | ForEach-Object { "Skipped $($_.Count): $($_.Name ? $_.Name : $_.Group.Name -join '; ')" }
     $Result | Where-Object Outcome -EQ Failed | ForEach-Object { '', "FAILED in $($_.Job): $($_.Name)", $_.Message }
     '', (Format-TestCount $Result)
 }
 
-Export-ModuleMember Select-SoakShare, Invoke-TestJob, Export-TestReport, Format-TestSummary
+Export-ModuleMember Invoke-Job, New-TestResult, Export-TestReport, Format-TestSummary

@@ -2,19 +2,26 @@ using Xunit.v3;
 
 namespace EtcdHa.Testing;
 
-/// <summary>Keeps a test out of <c>build.ps1 -Task Unit</c>, because it needs root, a Linux program or a server process, works only on Unix,
-/// or takes seconds. <c>-Task Test</c> runs it.</summary>
+/// <summary>Marks a test that <c>build.ps1 -Task CI</c> runs. In the lab project, a test without a mark is in Soak. In the other projects, it
+/// is a unit test, so mark a test that needs root, a Linux program or a server process, works only on Unix, or takes seconds.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class IntegrationAttribute : Attribute, ITraitAttribute
 {
     public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "integration")];
 }
 
-/// <summary>Marks a long test. <c>build.ps1 -Task Soak</c> runs all of them, and <c>-Task Test</c> runs the share that the commit hash selects.</summary>
+/// <summary>Marks a long test outside the lab project. Only <c>build.ps1 -Task Soak</c> runs it.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SoakAttribute : Attribute, ITraitAttribute
 {
     public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "soak")];
+}
+
+/// <summary>Marks a lab test that <c>build.ps1 -Task Test</c> runs.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class SmokeAttribute : Attribute, ITraitAttribute
+{
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "smoke")];
 }
 
 internal static class Tier

@@ -9,7 +9,7 @@ public sealed partial class FaultTableTests
     // From 33 on what can happen to a cluster that runs.
     private static readonly int[] Faults = [.. Enumerable.Range(1, 81)];
 
-    private static readonly string[] Tiers = ["Unit", "Test", "Soak"];
+    private static readonly string[] Tiers = ["Unit", "CI", "Soak"];
 
     private static readonly string TablePath = Path.Combine(BuiltModule.Root, "tests", "Faults.md");
 
@@ -42,7 +42,7 @@ public sealed partial class FaultTableTests
     public void Every_row_lists_the_tiers_of_its_tests()
     {
         string[] expected = [.. File.ReadLines(TablePath).Select(line => Row().Replace(line, WithTiers))];
-        if (Environment.GetEnvironmentVariable("ETCDHA_UPDATE_FAULT_TIERS") == "1")
+        if (Approval.IsUpdating)
         {
             File.WriteAllText(TablePath, string.Join('\n', expected) + '\n');
         }
@@ -50,7 +50,7 @@ public sealed partial class FaultTableTests
         string[] wrong = [.. expected.Except(File.ReadLines(TablePath)).Select(line => Row().Match(line).Groups["number"].Value)];
         Assert.True(
             wrong.Length == 0,
-            $"The tier of fault {string.Join(", ", wrong)} is out of date. Run this test with ETCDHA_UPDATE_FAULT_TIERS=1.");
+            $"The tier of fault {string.Join(", ", wrong)} is out of date. {Approval.Advice}");
 
         static string WithTiers(Match row)
             => $"{row.Value[..row.Groups["tiers"].Index]}{string.Join(", ", Tiers.Intersect(NamesIn(row).SelectMany(name => Tests[name])))} |";
@@ -58,11 +58,11 @@ public sealed partial class FaultTableTests
 
     [Theory]
     [InlineData("", "[Fact]", false, "Unit")]
-    [InlineData("", "[Fact]", true, "Test")]
-    [InlineData("", "[Fact, Integration]", false, "Test")]
-    [InlineData("[Integration]", "[Fact]", false, "Test")]
+    [InlineData("", "[Fact]", true, "Soak")]
+    [InlineData("", "[Fact, Integration]", false, "CI")]
+    [InlineData("[Integration]", "[Fact]", false, "CI")]
     [InlineData("[Integration]", "[Soak]\n    [Theory]\n    [InlineData(\n        1)]", false, "Soak")]
-    [InlineData("[Soak]", "[Fact]", true, "Soak")]
+    [InlineData("", "[Fact, Integration]", true, "CI")]
     public void The_tier_comes_from_the_attributes_of_the_method_and_its_class(string onClass, string onMethod, bool isLab, string tier)
     {
         string source = $"{onClass}\npublic sealed class A\n{{\n    [Soak]\n    public void B() {{ }}\n\n    {onMethod}\n    public void C() {{ }}\n}}";
@@ -85,7 +85,9 @@ public sealed partial class FaultTableTests
             }
 
             marks += ofClass;
-            string tier = marks.Contains("Soak", StringComparison.Ordinal) ? "Soak" : isLab || marks.Length > 0 ? "Test" : "Unit";
+            string unmarked = isLab ? "Soak" : "Unit";
+            string marked = marks.Contains("Soak", StringComparison.Ordinal) ? "Soak" : "CI";
+            string tier = marks.Length == 0 ? unmarked : marked;
             yield return (declaration.Groups["method"].Value, tier);
         }
     }

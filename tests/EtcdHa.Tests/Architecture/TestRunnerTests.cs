@@ -20,7 +20,7 @@ public sealed class TestRunnerTests : IDisposable
             """);
 
         string[] lines = Run($$"""
-            function Job($Name, $Cases, $ExitCode) { @{ Name = $Name; Command = '{{_folder["program.ps1"]}}', $Cases, $ExitCode } }
+            function Job($Name, $Cases, $ExitCode) { @{ Name = $Name; Command = $pwsh + '-File', '{{_folder["program.ps1"]}}', $Cases, $ExitCode } }
             $jobs = @(
                 Job mixed '<testcase name="a" time="1.5"/><testcase name="b"><failure message="lost"/></testcase><testcase name="c"><skipped/></testcase>' 1
                 Job cleanup '<testcase name="d"/>' 1
@@ -28,7 +28,7 @@ public sealed class TestRunnerTests : IDisposable
                 Job crash crash 134
                 Job empty ' ' 0
             )
-            $results = Invoke-TestJob $jobs @{}, @{} '{{_folder[""]}}'
+            $results = Invoke-Job $jobs '{{_folder[""]}}'
             Export-TestReport $results '{{_folder["junit.xml"]}}'
             Format-TestSummary $results
             """);
@@ -39,18 +39,26 @@ public sealed class TestRunnerTests : IDisposable
     }
 
     [Fact]
-    public void The_shares_of_consecutive_hashes_hold_every_soak_test_once()
+    public void A_job_that_hangs_shows_progress_and_fails_at_the_time_limit()
     {
-        string[] lines = Run("'00000a0', '00000a1', '00000a2', '00000a3' | ForEach-Object { (Select-SoakShare ('g'..'a') $_).Tests }");
+        string[] lines = Run($$"""
+            $job = @{ Name = 'hangs'; Command = $pwsh + '-Command', 'Start-Sleep 3600'; NoReport = $true }
+            Format-TestSummary (Invoke-Job $job '{{_folder[""]}}' -TimeLimit 0:0:3 -ProgressInterval 0)
+            """);
 
-        Assert.Equal(["a", "b", "c", "d", "e", "f", "g"], lines.Order(StringComparer.Ordinal));
+        Assert.Contains(lines, line => line.Contains("hangs", StringComparison.Ordinal) && line.EndsWith("...", StringComparison.Ordinal));
+        Assert.Equal("0 passed, 1 failed, 0 skipped", lines[^1]);
     }
 
     public void Dispose() => _folder.Dispose();
 
     private static string[] Run(string script)
     {
-        PwshResult result = Pwsh.Run("-Command", $"Import-Module '{Path.Combine(BuiltModule.Root, "tests", "TestRunner.psm1")}'\n{script}");
+        PwshResult result = Pwsh.Run("-Command", $"""
+            Import-Module '{Path.Combine(BuiltModule.Root, "tests", "TestRunner.psm1")}'
+            $pwsh = 'dotnet', 'exec', "$PSHOME/pwsh.dll", '-NoProfile'
+            {script}
+            """);
         Assert.Equal("", result.Errors);
         return result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
     }

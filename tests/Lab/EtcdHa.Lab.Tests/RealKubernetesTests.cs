@@ -3,9 +3,11 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>Operations under a real kubelet and containerd, with a control plane from <c>kubeadm init</c> and a client that keeps writing.</summary>
+[RealStabilityPeriod]
 public sealed class RealKubernetesTests
 {
     [LabFact]
+    [Integration]
     public async Task A_cluster_is_installed_renewed_changed_backed_up_and_restored_and_no_acknowledged_write_is_lost()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -45,7 +47,6 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    [Soak]
     public void Kubectl_reads_the_restored_objects_after_a_drill_a_rollback_a_rebuild_and_the_restore_of_the_last_member()
     {
         const string Restore = "Restore-EtcdCluster -ClusterName 'infra0,infra1,infra2'";
@@ -93,7 +94,6 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    [Soak]
     public async Task No_request_fails_during_a_CA_rotation_with_two_API_servers()
     {
         LabHost[] controlPlane = [.. LabEnvironment.Hosts(5).Skip(3)];
@@ -114,7 +114,6 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    [Soak]
     public async Task No_request_fails_during_an_upgrade_and_a_restore_from_the_survivor_loses_no_acknowledged_write()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
@@ -139,7 +138,6 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    [Soak]
     public void A_restore_starts_an_API_server_whose_kubelet_started_during_the_outage_and_reports_a_stopped_kubelet()
     {
         const string Restore = "T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
@@ -172,7 +170,6 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    [Soak]
     public void K1_A_member_in_the_crash_back_off_of_a_real_kubelet_is_restarted_once_the_cause_is_fixed()
     {
         LabHost host = LabEnvironment.Hosts()[2];
@@ -195,7 +192,6 @@ public sealed class RealKubernetesTests
 
     // 1.17 is the oldest version that conda-forge has. Its kubeadm still reads v1beta1.
     [LabFact]
-    [Soak]
     public void The_first_generation_of_the_guide_works_with_a_real_kubelet_and_kubeadm_of_1_17()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

@@ -1,6 +1,25 @@
 # shellcheck shell=bash
 # The commands.
 
+# Root in a container usually lacks some of these. Each attempt ends with its own namespaces, and leaves nothing behind.
+verb_check() {
+    local root
+    unshare --mount --net --pid --uts --ipc --fork --mount-proc true 2>/dev/null || die "this machine does not allow new namespaces"
+    has_capability 12 || die "this machine does not allow changes to the network (CAP_NET_ADMIN)"
+    unshare --mount sh -ec 'mount -t tmpfs tmpfs /tmp; cd /tmp; mknod null c 1 3; : >null' 2>/dev/null ||
+        die "this machine does not allow new mounts and device files"
+    unshare --mount sh -ec 'mount -t tmpfs tmpfs /tmp; cd /tmp; mkdir a b c d; mount -t overlay overlay -o lowerdir=a,upperdir=b,workdir=c d' 2>/dev/null ||
+        die "this machine does not allow overlay mounts"
+    [ -n "$(cgroup_roots)" ] || die "this machine has no cgroup file system"
+    for root in $(cgroup_roots); do
+        [ -w "$root" ] || die "this machine does not allow new cgroups in $root"
+    done
+}
+
+has_capability() { # NUMBER, from linux/capability.h
+    ((0x$(awk '$1 == "CapEff:" { print $2 }' /proc/self/status) >> $1 & 1))
+}
+
 verb_up() {
     local count='' driver='' kubelet='' running
     while [ $# -gt 0 ]; do

@@ -17,7 +17,6 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
     private readonly LabSession _session = new();
 
     [LabFact]
-    [Soak]
     public void U2_D9_A_replaced_host_and_an_added_host_get_the_backup_timer()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -35,7 +34,6 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
     }
 
     [LabFact]
-    [Soak]
     public void K5_A_restore_after_an_uninstall_puts_the_timers_back_and_takes_a_backup()
     {
         Build();

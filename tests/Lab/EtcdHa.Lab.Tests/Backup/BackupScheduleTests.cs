@@ -101,7 +101,6 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public void D9_A_follower_takes_the_backup_when_the_leaders_host_does_not()
     {
         Schedule("Register");
@@ -129,7 +128,6 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public void D9_A_missing_or_stopped_timer_is_reported_and_Install_EtcdCluster_restores_it()
     {
         Schedule("Register", "-Interval 12h");

@@ -17,11 +17,9 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         => ResumeRotationAsync(members: 3);
 
     [LabFact]
-    [Soak]
     public Task Fault37_An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
 
     [LabFact]
-    [Soak]
     public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -56,7 +54,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -81,7 +78,6 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
     {
         const string Authority = "/etc/kubernetes/pki/etcd/ca";

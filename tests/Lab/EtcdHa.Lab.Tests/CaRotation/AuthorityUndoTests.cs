@@ -16,7 +16,6 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
     private static string Update => "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
 
     [LabFact]
-    [Soak]
     public async Task In_the_middle_of_a_rotation_everything_tells_the_truth_and_it_is_taken_back_without_a_failed_write()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[1], Hosts[2]);

@@ -7,7 +7,6 @@ namespace EtcdHa.Lab.Tests;
 public sealed class RenewalUnderLoadTests(OwnClusters clusters)
 {
     [LabTheory]
-    [Soak]
     [InlineData(3)]
     [InlineData(5)]
     public async Task All_leaves_are_renewed_and_then_get_another_algorithm_and_no_write_fails(int members)

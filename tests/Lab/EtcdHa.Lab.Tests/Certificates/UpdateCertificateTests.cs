@@ -53,7 +53,6 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    [Soak]
     public void Fault34_With_an_expired_peer_certificate_a_healthy_member_is_not_restarted_before_it_is_renewed()
     {
         Expire(Hosts[1], "etcd/peer");
@@ -87,7 +86,6 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    [Soak]
     public void Fault35_A_new_key_beside_the_old_certificate_is_found_and_completed()
     {
         string[] processes = Processes();

@@ -14,7 +14,6 @@ public sealed class BootstrapTests(OwnClusters clusters)
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
     [LabTheory]
-    [Soak]
     [InlineData("fast")]
     [InlineData("real")]
     public void D1_A_restore_that_is_killed_right_after_the_survivor_stops_leaves_no_empty_cluster_and_can_be_finished(string pace)
@@ -82,7 +81,6 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D2_A_member_that_starts_with_other_data_than_the_others_is_an_error()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
@@ -99,7 +97,6 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Only_the_first_build_writes_the_state_new_and_all_members_can_be_switched_to_existing()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
@@ -114,7 +111,6 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D15_A_member_that_does_not_run_is_not_reported_as_restarted()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());

@@ -18,7 +18,6 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
 
     [LabFact]
-    [Soak]
     public Task With_the_etcd_ports_of_one_member_closed_no_command_takes_a_second() => RequireOthersUntouchedAsync(
         Faults.WithoutEtcdPorts,
         Cluster.Topology,

@@ -72,7 +72,6 @@ public sealed class HostIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D6_Members_that_were_repaired_start_on_their_own_data()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());

@@ -22,7 +22,6 @@ public sealed class NextStartTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    [Soak]
     public void F01_K2_The_data_directory_is_the_host_path_of_the_volume()
     {
         const string Restored = "/var/lib/etcd.restored";
@@ -70,7 +69,6 @@ public sealed class NextStartTests : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void F02_Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
     {
         LabHost first = Build();

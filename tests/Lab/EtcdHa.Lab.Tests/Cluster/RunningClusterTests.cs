@@ -35,7 +35,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     // Each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
     [LabFact]
-    [Soak]
     public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
     {
         const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
@@ -54,7 +53,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public async Task A_member_that_runs_is_not_made_another_one_by_its_topology()
     {
         string[] before = [.. Hosts.Select(h => h.Processes())];
@@ -80,7 +78,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault42_A_member_that_does_not_come_back_gets_its_old_manifest_and_no_other_is_touched()
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
@@ -122,7 +119,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public void AllowQuorumLoss_restarts_a_member_while_another_is_down_and_the_hosts_record_it()
     {
         const string Restart = "Restart-EtcdMember -AllowQuorumLoss";
@@ -233,7 +229,6 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault30_On_a_flapping_network_no_member_is_restarted_and_the_same_command_does_it_later()
     {
         string before = Hosts[1].Processes();

@@ -21,7 +21,6 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D7_Rule3_No_command_undoes_the_restore_of_a_colleague()
     {
         using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
@@ -36,7 +35,6 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void A_stale_topology_brings_back_neither_the_CA_key_nor_a_schedule_and_restores_no_second_cluster()
     {
         using OperatorFolder colleague = OperatorFolder.Build(clusters.Reset());

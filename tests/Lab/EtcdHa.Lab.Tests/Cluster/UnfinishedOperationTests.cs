@@ -77,7 +77,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D8_Rule5_Only_the_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
@@ -103,7 +102,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Rule5_An_interrupted_join_and_a_CA_rotation_are_known_on_every_workstation()
     {
         LabHost spare = LabEnvironment.Hosts(4)[3];

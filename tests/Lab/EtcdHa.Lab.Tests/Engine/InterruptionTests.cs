@@ -19,6 +19,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     // The number of verbose lines after the start of a phase.
     private int[] _moments = [0, 1, 5];
 
+    // If set, the command is killed only once, at the first line that matches.
+    private Func<VerboseLine, bool>? _killAt;
+
     // What is piped to the command.
     private string _input = "T | ";
 
@@ -26,7 +29,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
 
     [LabFact]
-    [Soak]
     public void Faults22_23_An_interrupted_install_resumes_and_leaves_no_file_half_written()
     {
         _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
@@ -42,7 +44,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_change_of_a_flag_resumes()
     {
         Build();
@@ -54,7 +55,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_stop_start_and_backup_schedule_resume()
     {
         Build();
@@ -66,7 +66,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault37_An_interrupted_CA_rotation_resumes()
     {
         Build();
@@ -79,7 +78,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault35_An_interrupted_renewal_resumes()
     {
         Build();
@@ -91,7 +89,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault23_An_interrupted_upgrade_resumes()
     {
         Build("3.5.16-0");
@@ -102,7 +99,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault18_An_interrupted_repair_resumes()
     {
         Build();
@@ -112,7 +108,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_addition_and_removal_resume()
     {
         Build();
@@ -126,7 +121,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_rename_resumes()
     {
         Build();
@@ -137,7 +131,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_move_to_another_address_resumes()
     {
         const string Address = "10.0.0.57";
@@ -153,7 +146,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_update_of_an_API_server_resumes()
     {
         Build();
@@ -166,7 +158,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void The_interrupted_single_steps_of_the_guide_resume()
     {
         _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
@@ -182,7 +173,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public async Task An_interrupted_restart_and_defragmentation_resume()
     {
         Build();
@@ -192,7 +182,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_recovery_from_a_full_database_resumes()
     {
         Build();
@@ -212,7 +201,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void Fault73_An_interrupted_restore_resumes()
     {
         Build();
@@ -226,7 +214,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_rollback_resumes()
     {
         Build();
@@ -241,7 +228,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_restore_of_the_last_member_resumes()
     {
         Build();
@@ -256,7 +242,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_rebuild_on_another_host_resumes()
     {
         Build();
@@ -274,7 +259,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_migration_and_its_undo_resume()
     {
         using var cluster = new StackedCluster(clusters.Reset());
@@ -295,7 +279,6 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    [Soak]
     public void An_interrupted_uninstall_resumes()
     {
         Build();
@@ -303,6 +286,60 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Interrupt("Uninstall-EtcdCluster", () => { });
 
         Assert.All(_hosts.Take(3), host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member && ls -d /var/lib/etcd.*/member"));
+    }
+
+    // The data has been replaced when the next phase starts, but the topology still describes the old cluster.
+    [LabFact]
+    [Integration]
+    public void A_restore_that_is_killed_at_its_point_of_no_return_resumes()
+    {
+        Build();
+        Write();
+        LoseData(_hosts[1], _hosts[2]);
+        _killAt = line => line.Phase == "update-topology";
+
+        Interrupt("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'", () => { });
+
+        RequireEndState();
+    }
+
+    [LabFact]
+    [Integration]
+    public async Task A_CA_rotation_that_is_killed_at_its_point_of_no_return_resumes()
+    {
+        _killAt = line => line.Phase == "delete-outgoing-key";
+
+        await Fault37_An_interrupted_CA_rotation_resumes();
+    }
+
+    // An upgrade cannot be undone once the last member runs the new minor version.
+    [LabFact]
+    [Integration]
+    public async Task An_upgrade_that_is_killed_at_its_point_of_no_return_resumes()
+    {
+        _folder = OperatorFolder.Build(
+            Path.Combine(clusters.Reset(), "operator"), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
+        int restarts = 0;
+        _killAt = line => line.Text.EndsWith("waiting for etcd to become healthy", StringComparison.Ordinal) && ++restarts == 3;
+
+        await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
+
+        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], _folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+    }
+
+    // The member has been removed when the next phase starts.
+    [LabFact]
+    [Integration]
+    public async Task A_repair_that_is_killed_at_its_point_of_no_return_resumes()
+    {
+        Build();
+        Write();
+        LoseData(_hosts[2]);
+        _killAt = line => line.Phase == "clear-host";
+
+        await InterruptAsync("Repair-EtcdMember -Member infra2", [0, 1], minHealthy: 2);
+
+        Assert.Equal(3, Voters());
     }
 
     public void Dispose() => _folder?.Dispose();
@@ -355,7 +392,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         while (true)
         {
             beforeRun();
-            (bool wasInterrupted, string error) = Run(command, visited);
+            (bool wasInterrupted, string error) = Run(command, SignalAt);
             if (!wasInterrupted)
             {
                 Assert.True(error.Length == 0 || error.StartsWith(finishedError + ",", StringComparison.Ordinal), error);
@@ -371,9 +408,20 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
             // A host that is being added or removed is not in the topology.
             Parallel.ForEach(_hosts, host => host.Root("[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock"));
         }
+
+        string? SignalAt(VerboseLine line)
+        {
+            bool isDue = _killAt is null ? _moments.Contains(line.Moment) : visited.Count == 0 && _killAt(line);
+            if (!isDue || !visited.Add((line.Phase, line.Moment)))
+            {
+                return null;
+            }
+
+            return _killAt is not null || visited.Count % 2 == 0 ? "KILL" : "INT";
+        }
     }
 
-    private (bool WasInterrupted, string Error) Run(string command, HashSet<(string, int)> visited)
+    private (bool WasInterrupted, string Error) Run(string command, Func<VerboseLine, string?> signalAt)
     {
         using Process process = _folder.Start($$"""
             try { {{_input}}{{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
@@ -385,9 +433,8 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         {
             (phase, moment) = PhaseStart().Match(line) is { Success: true } start ? (start.Groups["id"].Value, 0) : (phase, moment + 1);
             bool isResult = line.EndsWith(": Completed", StringComparison.Ordinal);
-            if (phase is not null && !isResult && _moments.Contains(moment) && visited.Add((phase, moment)))
+            if (phase is not null && !isResult && signalAt(new(phase, moment, line)) is { } signal)
             {
-                string signal = visited.Count % 2 == 0 ? "KILL" : "INT";
                 process.Signal(signal);
                 TestContext.Current.TestOutputHelper?.WriteLine($"SIG{signal} in {phase}: {line}");
                 process.StandardOutput.ReadToEnd();
@@ -407,4 +454,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Assert.Equal(_keys, Witness.Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
         _folder.RequireNoDrift();
     }
+
+    /// <param name="Phase">The ID of the running phase.</param>
+    /// <param name="Moment">The number of verbose lines since the start of the phase.</param>
+    /// <param name="Text">The line.</param>
+    private sealed record VerboseLine(string Phase, int Moment, string Text);
 }

@@ -26,7 +26,6 @@ public sealed class KilledRunTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Fault23_The_lock_of_a_killed_run_expires_and_the_next_run_says_what_was_interrupted()
     {
         using OperatorFolder other = KillWhileFilesArePlaced();

@@ -15,7 +15,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         """;
 
     [LabFact]
-    [Soak]
     public void F03_F05_F15_Listeners_volumes_a_WAL_directory_and_an_unprivileged_user_survive_every_operation()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -41,7 +40,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F03_F04_F06_Changes_that_the_topology_lacks_are_shown_and_left_alone_until_an_installation()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -67,7 +65,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F05_A_renewal_gives_a_key_that_everyone_could_read_to_the_user_of_the_running_etcd()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -83,7 +80,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F11_F16_Certificates_from_an_issuing_CA_and_a_mirrored_image_need_no_CA_key()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -112,7 +108,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void One_certificate_in_another_folder_keeps_its_path_subject_and_SANs()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -138,7 +133,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F07_With_authentication_an_error_gives_the_etcdctl_commands_and_then_every_operation_works()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -156,7 +150,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F09_Without_SSH_forwarding_the_import_uses_a_listener_that_it_can_reach()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -175,7 +168,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F18_A_cluster_with_expired_certificates_and_a_dead_host_is_imported_renewed_and_repaired()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -207,7 +199,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void F19_Stacked_etcd_is_imported_read_only()
     {
         var cluster = new HandBuiltCluster(clusters);
@@ -223,7 +214,6 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void A_new_cluster_can_meet_the_CIS_benchmark()
     {
         using var folder = OperatorFolder.Create(clusters.Reset());

@@ -13,7 +13,6 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         => Import("v1.33.13", PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", "3.5.24-0", "3.5.16-0");
 
     [LabFact]
-    [Soak]
     public void A_cluster_whose_kubelets_are_configured_with_flags_is_imported()
         => Import("v1.23.17", PageCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0");
 

@@ -15,7 +15,6 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     private string _folder = "";
 
     [LabFact]
-    [Soak]
     public void W2_D7_Files_are_edited_in_place_and_refreshed_after_a_renewal_and_a_rename()
     {
         Build();
@@ -54,7 +53,6 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void D7_A_refresh_follows_a_CA_rotation_and_a_restore_without_a_running_etcd()
     {
         Build();

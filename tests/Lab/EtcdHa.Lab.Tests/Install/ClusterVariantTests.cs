@@ -9,7 +9,6 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 {
     // The image is one the lab has; the time is that of the manifest, the configuration and the certificates.
     [LabTheory]
-    [Soak]
     [InlineData("v1.21.14", "3.4.23", "v1beta2", "RSA-2048", "path: /health")]
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
     [InlineData("v1.32.13", "3.5.16", "v1beta4", "RSA-3072", "path: /livez")]
@@ -47,7 +46,6 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     }
 
     [LabTheory]
-    [Soak]
     [InlineData(1)]
     [InlineData(5)]
     public void Of_another_size(int members)
@@ -61,7 +59,6 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
     // A topology that three of five members are left in: the cluster's own list counts, and who was removed from it does not.
     [LabFact]
-    [Soak]
     public void A_topology_that_forgot_members_does_not_take_one_that_is_needed()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);

@@ -31,7 +31,6 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public async Task A_kubelet_as_in_life_leaves_the_host_without_etcd_for_a_while()
     {
         using IDisposable slow = Faults.KubeletAsInLife(Host);
@@ -45,7 +44,6 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabTheory]
-    [Soak]
     [InlineData(nameof(ManifestForms.TwoWords), "^etcd .*--name infra1 ")]
     [InlineData(nameof(ManifestForms.OneDash), "^etcd .*-name=infra1 ")]
     [InlineData(nameof(ManifestForms.Environment), "^etcd $")]

@@ -36,7 +36,6 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public void A_later_drop_in_that_hides_ours_is_an_error_that_names_ours()
     {
         using (Host.Plant($"""

@@ -49,7 +49,6 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     }
 
     [LabFact]
-    [Soak]
     public void A_changed_flag_restarts_one_member_at_a_time_and_never_are_two_down()
     {
         IReadOnlyList<LabHost> hosts = Begin();
@@ -104,7 +103,6 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
 
     // Fault 2: a host that goes down midway.
     [LabFact]
-    [Soak]
     public void A_host_that_is_cut_midway_leaves_a_partial_run_with_a_quorum_and_the_same_plan_goes_on_there()
     {
         Begin();

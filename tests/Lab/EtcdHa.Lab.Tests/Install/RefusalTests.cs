@@ -11,7 +11,6 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    [Soak]
     public void A_host_that_is_not_there()
         => RequireRefused(new EtcdSshTarget("10.0.0.99", 22, "ubuntu"), "SshHostUnreachable");
 

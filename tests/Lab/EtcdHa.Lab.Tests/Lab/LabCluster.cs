@@ -7,9 +7,8 @@ using Xunit.v3;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>The tests that share one cluster. By its trait a run can take them alone, or all others.</summary>
+/// <summary>The tests that share one cluster.</summary>
 [CollectionDefinition]
-[Trait("cluster", "shared")]
 public sealed class SharedCluster : ICollectionFixture<LabCluster>;
 
 /// <summary>The cluster most tests share: built once by the documented procedure on hosts that know nothing of it yet, gone afterwards.</summary>

@@ -33,7 +33,6 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    [Soak]
     public async Task The_leader_is_stopped_stays_so_over_a_reboot_and_is_started_by_another_workstation_and_no_write_fails()
     {
         const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";

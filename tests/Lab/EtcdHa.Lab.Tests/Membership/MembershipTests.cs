@@ -12,7 +12,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [LabFact]
-    [Soak]
     public async Task A_member_that_was_stopped_for_its_removal_is_started_again_when_another_member_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -37,7 +36,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void A_member_that_its_kubelet_does_not_stop_is_removed_while_it_runs()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -51,7 +49,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task A_cluster_grows_from_one_member_to_three_to_five_and_shrinks_to_three_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -121,7 +118,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault56_A_member_gets_another_address_that_all_reach_and_another_name_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -155,7 +151,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault18_A_host_that_was_cut_is_replaced_by_itself_wiped_or_by_another_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
@@ -190,7 +185,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault20_A_learner_that_never_starts_is_taken_out_again_and_the_next_one_joins()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
@@ -212,7 +206,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault51_A_learner_that_somebody_started_with_a_wrong_initial_cluster_is_told_and_repaired()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -238,7 +231,6 @@ public sealed class MembershipTests(OwnClusters clusters)
 
     // All three of the topology serve, and none of them can be missed.
     [LabFact]
-    [Soak]
     public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5), known = [.. hosts.Take(3)];
@@ -260,7 +252,6 @@ public sealed class MembershipTests(OwnClusters clusters)
 
     // The members hang in turn for longer than an election takes.
     [LabFact]
-    [Soak]
     public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -283,7 +274,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault80_Members_that_compact_all_the_time_under_a_writer_are_never_said_to_differ()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -299,7 +289,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault52_A_learner_on_a_slow_way_votes_only_once_it_has_the_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
@@ -323,7 +312,6 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Fault79_A_member_with_other_data_gets_the_others_and_the_alarm_is_cleared()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);

@@ -43,7 +43,6 @@ public sealed class MigrationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void An_undo_restores_the_control_plane_even_if_an_old_member_was_already_stopped_and_a_new_one_is_lost()
     {
         using var cluster = new StackedCluster(clusters.Reset());
@@ -103,7 +102,6 @@ public sealed class MigrationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void A_cluster_under_systemd_moves_to_new_hosts_and_its_services_cannot_start_an_empty_cluster()
     {
         var cluster = new HandBuiltCluster(clusters);

@@ -61,7 +61,6 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void Faults73_74_All_lost_their_data_and_a_restore_of_a_snapshot_that_was_killed_at_the_second_host_is_gone_on_with_by_another_workstation()
     {
         EtcdTopology topology = Begin();
@@ -103,7 +102,6 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void Fault75_An_etcd_that_cannot_raise_revisions_restores_only_where_that_is_wanted()
     {
         EtcdTopology topology = Begin("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
@@ -122,7 +120,6 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void Two_hosts_are_cut_and_wiped_and_a_snapshot_is_restored_without_one_of_them_and_then_again_with_higher_revisions()
     {
         EtcdTopology topology = Begin();
@@ -161,7 +158,6 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void U4_A_topology_that_lists_only_the_survivor_is_restored()
     {
         EtcdTopology topology = Begin();

@@ -54,7 +54,6 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
     }
 
     [LabFact]
-    [Soak]
     public void A_schedule_in_the_topology_is_installed_on_new_hosts_read_back_and_restored()
     {
         using S3Server s3 = S3Server.Start();

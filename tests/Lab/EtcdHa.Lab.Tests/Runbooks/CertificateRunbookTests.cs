@@ -26,7 +26,6 @@ public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(
     }
 
     [LabFact]
-    [Soak]
     public void Rotate_the_CA()
     {
         const string Ca = Pki + "/etcd/ca.crt";

@@ -26,7 +26,6 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
     }
 
     [LabFact]
-    [Soak]
     public void Recover_from_quorum_loss()
     {
         Install();
@@ -58,7 +57,6 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
     }
 
     [LabFact]
-    [Soak]
     public void Recover_from_a_full_database()
     {
         Install("-ImageTag 3.5.30-0 -ExtraArg @{ 'quota-backend-bytes' = 16MB }");

@@ -5,7 +5,6 @@ namespace EtcdHa.Lab.Tests.Runbooks;
 public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
 {
     [LabFact]
-    [Soak]
     public void Replace_a_failed_host()
     {
         Install();
@@ -67,7 +66,6 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
     }
 
     [LabFact]
-    [Soak]
     public async Task Upgrade_and_roll_back()
     {
         Install("-ImageTag 3.5.16-0");

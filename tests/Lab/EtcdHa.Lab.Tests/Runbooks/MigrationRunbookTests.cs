@@ -61,7 +61,6 @@ public sealed class MigrationRunbookTests : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public async Task Undo_a_migration()
     {
         const string Move = "Move-EtcdCluster ./etcd.yaml -NewMember infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -Confirm:$false";

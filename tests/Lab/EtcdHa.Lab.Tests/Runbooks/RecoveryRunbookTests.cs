@@ -35,7 +35,6 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    [Soak]
     public void Rebuild_a_cluster_from_a_backup()
     {
         using IDisposable apiServer = InstallAndBackUp();
@@ -66,7 +65,6 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    [Soak]
     public void A_cluster_moves_to_other_addresses_only_after_the_original_is_gone()
     {
         Succeed($"""
@@ -89,7 +87,6 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    [Soak]
     public void After_a_rollback_from_a_backup_folder_the_old_folder_is_only_told_to_refresh()
     {
         Install();
@@ -136,7 +133,6 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    [Soak]
     public void U4_Bring_back_the_last_member()
     {
         using IDisposable apiServer = InstallAndBackUp();

@@ -5,7 +5,6 @@ namespace EtcdHa.Lab.Tests.Runbooks;
 public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
 {
     [LabFact]
-    [Soak]
     public void Install_a_cluster_and_connect_a_control_plane()
     {
         File.Delete(Workstation.KnownHosts);

@@ -5,6 +5,7 @@ using FsCheck.Fluent;
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>Tests of the generator and the script format. They need no hosts.</summary>
+[Integration]
 public sealed partial class ScriptTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace EtcdHa.Lab.Tests.Sequences;
 public sealed class SequenceTests(OwnClusters clusters)
 {
     [LabTheory]
+    [Integration]
     [InlineData(1)]
     [InlineData(2)]
     public void A_fixed_seed_breaks_no_rule(ulong seed)
@@ -20,32 +21,27 @@ public sealed class SequenceTests(OwnClusters clusters)
 
     // Shortened from seed 1010. The clients write as soon as the resumed restore has started the members.
     [LabFact]
-    [Soak]
     public void A_restore_that_was_killed_before_it_started_the_members_is_finished_without_an_error()
         => Replay("cluster 3 3.5.30 no-ca-key; reinstall 1,2; restore-member 0 kill=9.0; recover");
 
     // Shortened from seed 3002.
     [LabFact]
-    [Soak]
     public void A_host_that_missed_a_restore_and_returns_with_its_old_member_is_repaired()
         => Replay("cluster 3 3.5.30 ca-key; cut 1; wipe 0; restore-member 2; recover");
 
     // Shortened from seed 5015.
     [LabFact]
-    [Soak]
     public void A_survivor_that_started_without_a_quorum_is_restored_although_another_cluster_runs_on_a_host()
         => Replay("cluster 3 3.5.30 ca-key; reuse 2; cut 0; reinstall 1; recover");
 
     // Shortened from seeds 2007 and 2009.
     [LabTheory]
-    [Soak]
     [InlineData("cluster 3 3.5.30 ca-key; remove 0; reuse 0; recover")]
     [InlineData("cluster 1 3.5.30 no-ca-key; reuse 0; recover")]
     public void A_cluster_that_lost_half_of_its_hosts_is_restored_on_new_hosts(string script) => Replay(script);
 
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
-    [Soak]
     public void A_series_of_seeds_breaks_no_rule()
     {
         SequenceCheck check = NewCheck();

@@ -15,7 +15,6 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     private string _staging = "";
 
     [LabFact]
-    [Soak]
     public void D5_Repair_does_not_copy_the_CA_key_to_a_cluster_whose_topology_does_not_name_its_host()
     {
         IReadOnlyList<LabHost> hosts = Build(3, Procedure.DocumentedTopology);
@@ -34,7 +33,6 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void K8_An_upgrade_works_after_the_member_with_the_CA_key_was_renamed_and_removed()
     {
         IReadOnlyList<LabHost> hosts = Build(4, OldEtcd);
@@ -51,7 +49,6 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void H1_Later_commands_keep_the_CA_key_off_the_hosts_and_keep_the_kubelet_settings()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);

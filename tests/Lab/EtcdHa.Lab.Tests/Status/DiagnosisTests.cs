@@ -49,7 +49,6 @@ public sealed class DiagnosisTests(OwnClusters clusters)
 
     // Found by seed 4006 of the random sequences, where a member with a full disk passed a health check before each crash.
     [LabTheory]
-    [Soak]
     [InlineData("Install-EtcdCluster")]
     [InlineData("Start-EtcdMember")]
     public void A_member_that_was_crashing_counts_as_started_only_if_etcd_stays_running(string cmdlet)
@@ -66,7 +65,6 @@ public sealed class DiagnosisTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void D1_No_member_joins_while_the_others_have_different_data_and_no_majority()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

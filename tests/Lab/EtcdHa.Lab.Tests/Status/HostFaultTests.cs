@@ -18,7 +18,6 @@ public sealed class HostFaultTests(OwnClusters clusters)
     public void The_first_advised_command_repairs_a_common_fault(string fault, EtcdFindingId id, string cmdlet) => Repair(fault, id, cmdlet);
 
     [LabTheory]
-    [Soak]
     [InlineData($"rm {Pki}/peer.key; {Crash}", CertificateInvalid, "Update-EtcdCertificate")]
     [InlineData($"cp {Pki}/peer.key {Pki}/server.key", CertificateInvalid, "Update-EtcdCertificate")]
     [InlineData($"rm {Pki}/ca.crt", CertificateInvalid, "Install-EtcdCluster")]
@@ -48,7 +47,6 @@ public sealed class HostFaultTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Two_frozen_members_are_ended_as_advised_and_no_data_is_moved_aside()
     {
         using var folder = OperatorFolder.Build(clusters.Reset());
@@ -62,7 +60,6 @@ public sealed class HostFaultTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void The_evidence_for_a_truncated_database_is_the_error_and_not_a_stack_frame()
     {
         using var folder = OperatorFolder.Build(clusters.Reset());

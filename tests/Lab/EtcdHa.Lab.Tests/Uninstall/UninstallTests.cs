@@ -44,7 +44,6 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    [Soak]
     public void Fault09_Data_of_an_older_cluster_is_refused_and_moved_aside_and_the_new_cluster_is_healthy()
     {
         IReadOnlyList<LabHost> hosts = Build(out string staging);
@@ -79,7 +78,6 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
     // Without its data the member is not installed at all. With a damaged database it is installed, and does not start.
     [LabFact]
-    [Soak]
     public void A_member_that_does_not_start_is_explained_by_what_etcd_said_last()
     {
         IReadOnlyList<LabHost> hosts = Build(out _);

@@ -40,7 +40,6 @@ public sealed class UpdateTests(OwnClusters clusters)
 
     // The upgrade runbook covers the change to a newer patch release.
     [LabFact]
-    [Soak]
     public async Task Fault63_A_held_change_to_an_older_patch_release_can_be_undone_and_no_write_fails()
     {
         (string from, string to) = ("3.5.30", "3.5.16");
@@ -61,7 +60,6 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public void Faults59_60_An_unknown_argument_bars_the_way_and_a_member_that_is_behind_stands_first_on_it()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -82,7 +80,6 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    [Soak]
     public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -108,7 +105,6 @@ public sealed class UpdateTests(OwnClusters clusters)
 
     // etcd 3.5 ends at a logger that 3.4 has.
     [LabFact]
-    [Soak]
     public async Task Fault62_A_member_whose_new_etcd_does_not_start_pauses_the_update_and_it_goes_on_or_back()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
@@ -144,7 +140,6 @@ public sealed class UpdateTests(OwnClusters clusters)
 
     // Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
     [LabTheory]
-    [Soak]
     [InlineData(false)]
     [InlineData(true)]
     public async Task What_clients_of_etcd_2_left_is_found_before_etcd_3_6_would_not_start_with_it(bool isThere)

@@ -1,0 +1,156 @@
+# The contents of the test tasks. build.ps1 dot-sources this file, after it has set $obstacle: why the lab cannot start, if it cannot.
+# A task has parts, which -Part selects. A part lists what it needs, and creates its jobs after the build. See Invoke-Job in TestRunner.psm1.
+
+# Each xUnit test project is an executable.
+$core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
+
+function Get-TestProgram {
+    param([string] $Project)
+    'dotnet', 'exec', "$root/tests/$Project/bin/Release/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
+}
+
+function New-XunitJob {
+    param([string] $Name, [string] $Project, [string[]] $Filter, [string[]] $Prefix = @())
+    @{ Name = $Name; Command = $Prefix + (Get-TestProgram $Project) + $Filter + '-reporter', 'verbose', '-result-junit' }
+}
+
+function New-LabJob {
+    param([string] $Name, [string[]] $Filter)
+    (New-XunitJob $Name $inLab $Filter) + @{ OnLab = $true; Skip = $obstacle ? "the lab cannot start, because $obstacle" : $null }
+}
+
+# The integration tests run inside a lab, because the lab provides the etcd programs.
+function New-IntegrationJob {
+    param([string] $Name, [string[]] $Filter)
+    # The etcd processes of the labs are processes of this machine too. Tests that look for processes must not see them.
+    $isolation = @(if (-not $obstacle) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' })
+
+    # Many tests of the core wait for other processes, so they get more threads than there are cores.
+    (New-XunitJob "$Name-core" $core ($Filter + '-maxThreads', '2.0x') $isolation) + @{ OnLab = $true }
+    (New-XunitJob "$Name-cmdlets" $cmdlets ($Filter + '-class-', $demoTests)) + @{ OnLab = $true }
+}
+
+# Each job gets a home folder of its own, into which it may install the package.
+function New-PesterJob {
+    param([string] $Name, [string[]] $Argument = @(), [string[]] $PowerShell = $pwsh)
+    $homeFolder = New-Item -ItemType Directory "$root/output/home/$Name" -Force
+    $environment = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" })
+    $script = '-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output"
+    $reason = @(if ($obstacle) { '-SkipReason', "the lab cannot start, because $obstacle" })
+    @{ Name = $Name; Command = $environment + $PowerShell + $script + $Argument + $reason + '-ResultPath'; OnLab = $true }
+}
+
+function New-OlderPowerShellJob {
+    param([string] $Version, [string[]] $Argument = @())
+    if ($Version -eq '7.5' -and -not (Test-Conda)) { return @{ Name = "acceptance-$Version"; Skip = 'needs micromamba or conda on the PATH' } }
+    $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell"
+    New-PesterJob "acceptance-$Version" ($Argument + '-Core', '-PowerShellVersion', $Version) $program
+}
+
+# Returns the set-up step for an entry of a part's Needs. Tests whose download has no source on this machine skip themselves.
+function New-DownloadStep {
+    param([string] $Need)
+    if ($Need -eq 'pester' -and -not (Test-Path $pester)) {
+        return New-Step download-pester ('dotnet', 'package', 'download', "Pester@$(Split-Path $pester -Leaf)", '--output', "$root/output")
+    }
+    if ($obstacle) { return }
+    switch ($Need) {
+        'tools' { New-Step install-tools ($lab, 'tools') -Lane lab }
+        'real' { if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
+        { $_ -in '1.17.5', 's3' } { if (Test-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
+        'wine' { if ($isX64) { New-Step download-wine ($lab, 'fetch', 'wine') -Lane lab } }
+    }
+}
+
+# The folders of tests/Lab/EtcdHa.Lab.Tests in each part of Soak. "." stands for the files that are in no folder.
+$soakFolders = [ordered] @{
+    sequences     = 'Sequences'
+    interruptions = 'Engine'
+    kubernetes    = '.', 'Migration'
+    runbooks      = 'Runbooks'
+    recovery      = 'Membership', 'Restore', 'Backup'
+    operations    = 'Certificates', 'CaRotation', 'Upgrade', 'Maintenance', 'ControlPlane'
+    safety        = 'Cluster', 'Status', 'Spec'
+    install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
+}
+
+# Deals the soak tests of a part to four jobs, so that both labs finish at about the same time.
+function New-SoakJob {
+    param([string] $Name)
+    $project = "$root/tests/$inLab"
+    $folderOf = @{}
+    Get-ChildItem $project -Recurse -Filter *Tests.cs | ForEach-Object { $folderOf[$_.BaseName] = [IO.Path]::GetRelativePath($project, $_.DirectoryName) }
+    $program = Get-TestProgram $inLab
+    $index = 0
+    Invoke-Program @program -list methods/json -trait- tier=smoke -trait- tier=integration | ConvertFrom-Json | Sort-Object | Where-Object {
+        $folder = $folderOf[$_.Split('.')[-2]]
+        if ($folder -notin ($soakFolders.Values | Write-Output)) { throw "No part of Soak has the test $_. Add its folder to tests/Tiers.ps1." }
+        $folder -in $soakFolders[$Name]
+    } | ForEach-Object { [pscustomobject] @{ Method = $_; Job = $index++ % 4 + 1 } } | Group-Object Job | ForEach-Object {
+        New-LabJob "$Name-$($_.Name)" ($_.Group.Method | ForEach-Object { '-method', $_ })
+    }
+}
+
+$isX64 = [Runtime.InteropServices.RuntimeInformation]::OSArchitecture -eq 'X64'
+$demoTests = 'EtcdHa.Tests.Examples.DemoTests'
+$integration = '-trait', 'tier=integration', '-trait-', 'tier=soak'
+$unitOnly = '-trait-', 'tier=integration', '-trait-', 'tier=soak'
+$unit = @{ Jobs = { (New-XunitJob unit-core $core $unitOnly), (New-XunitJob unit-cmdlets $cmdlets $unitOnly) } }
+
+# These tests download etcd, so they run outside the lab's network.
+$demonstration = @{ Jobs = { New-XunitJob demonstration $cmdlets '-class', $demoTests } }
+
+$test = [ordered] @{
+    unit       = $unit
+    acceptance = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob acceptance '-Core' } }
+    lifecycle  = @{ Needs = 'lab'; Jobs = { New-LabJob lifecycle '-trait', 'tier=smoke' } }
+}
+
+$tiers = @{
+    Unit    = @{ unit = $unit }
+
+    Test    = $test + ($obstacle ? @{ demonstration = $demonstration } : @{})
+
+    CI      = $test + [ordered] @{
+        integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
+        kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
+        kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
+
+        # This part also takes any other lab test that is marked [Integration].
+        sequences     = @{
+            Needs = 'lab'
+            Jobs  = { New-LabJob sequences ($integration + '-class-', '*.RealKubernetesTests', '-class-', '*.InterruptionTests') }
+        }
+        format        = @{ Jobs = { New-Step format $format } }
+        demonstration = $demonstration
+    }
+
+    Soak    = [ordered] @{}
+
+    Approve = [ordered] @{
+        messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak' } }
+        kubeadm  = @{ Needs = 'tools'; Jobs = { New-XunitJob kubeadm $core '-class', '*.RealKubeadmTests' } }
+        runbooks = @{ Needs = 'lab', 'tools', 'real', 's3'; Jobs = { New-SoakJob runbooks } }
+    }
+}
+
+foreach ($name in $soakFolders.Keys) {
+    $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.5', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
+}
+
+# The series of random sequences starts new seeds for this long.
+if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
+
+# These tests download kubeadm, so they run outside the lab's network.
+$tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak' } }
+
+$tiers.Soak.acceptance = @{
+    Needs = 'lab', 'pester', 'wine'
+    Jobs  = {
+        New-PesterJob acceptance-examples '-Examples'
+        New-PesterJob acceptance-installed
+        $isX64 ? (New-PesterJob acceptance-wine '-Wine') : @{ Name = 'acceptance-wine'; Skip = 'Wine needs an x86-64 machine' }
+        New-OlderPowerShellJob 7.4 '-Tls12'
+        New-OlderPowerShellJob 7.5
+    }
+}
