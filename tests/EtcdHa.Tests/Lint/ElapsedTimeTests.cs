@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>A test that measures time fails on a busy machine. Use a fake clock or <see cref="HangGuard"/>, or measure in the benchmark.</summary>
 public sealed partial class ElapsedTimeTests

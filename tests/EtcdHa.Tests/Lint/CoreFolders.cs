@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>The folders of EtcdHa.Core in dependency order, and the references between them in the source.</summary>
 internal static partial class CoreFolders

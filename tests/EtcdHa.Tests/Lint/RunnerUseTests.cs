@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>Searches the source of the cmdlets for ways around the runner. <c>PhaseLoopTests</c> checks the core.</summary>
 public sealed partial class RunnerUseTests

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>Commands reach a host in one way, and values reach a shell in one way.</summary>
 public sealed partial class ShellTextTests

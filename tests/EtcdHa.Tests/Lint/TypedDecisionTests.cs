@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using EtcdHa.Errors;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>Searches the source for the usual ways in which a decision reads a text that was written for people. It cannot find all.</summary>
 public sealed partial class TypedDecisionTests

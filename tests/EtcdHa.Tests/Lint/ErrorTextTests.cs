@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>The sources and Errors.resx agree: ids, texts and their arguments.</summary>
 public partial class ErrorTextTests

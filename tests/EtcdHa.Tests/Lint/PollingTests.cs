@@ -1,4 +1,4 @@
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>Code that waits for a state uses <c>Poll</c>.</summary>
 public sealed class PollingTests

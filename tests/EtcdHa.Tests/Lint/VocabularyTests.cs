@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>The sources and Errors.resx use the standard terms of etcd, Kubernetes and PowerShell.</summary>
 public sealed partial class VocabularyTests

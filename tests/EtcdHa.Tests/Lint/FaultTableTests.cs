@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Tests.Engine;
 
-namespace EtcdHa.Tests.Architecture;
+namespace EtcdHa.Tests.Lint;
 
 /// <summary>tests/Faults.md says of each fault which tests show it, and is right.</summary>
 public sealed partial class FaultTableTests
