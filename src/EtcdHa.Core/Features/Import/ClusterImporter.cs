@@ -413,7 +413,7 @@ internal sealed partial class ClusterImporter(
     }
 
     private static EtcdMember WithSshTarget(EtcdMember member)
-        => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
+        => member with { SshTarget = member.SshTargetOrDefault() };
 
     // Determines how to connect over SSH to a member in etcd's member list. If the topology that the user passed to the import contains
     // this member, that topology's SSH target for the member is used. For any other member, the host address comes from the member's peer

@@ -45,7 +45,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
 
         OldHost[] old = await Task.WhenAll(Topologies.Old.Select(member => OldHost.InspectAsync(Combined, member, cancellationToken)));
         IReadOnlyList<EtcdSshTarget> controlPlane = Context.Topology.WithControlPlaneHosts(old
-            .Where(host => host.HasApiServer && !IsKnownClient(host.Member.Address)).Select(host => TargetOf(host.Member))
+            .Where(host => host.HasApiServer && !IsKnownClient(host.Member.Address)).Select(host => host.Member.SshTargetOrDefault())
             .Where(target => Context.Topology.FindControlPlaneHost(target) is null)).ControlPlaneHosts();
         IReadOnlyList<string>[] records = await Task.WhenAll(Topologies.Combined.Members.Select(
             member => OperationRecord.FindAsync(Context.Hosts, [member], OperationKind.Migration, cancellationToken)));
@@ -54,11 +54,9 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
             Topologies.Combined.Members.Zip(records).Where(r => r.Second.Count > 0).ToDictionary(r => r.First, r => r.Second[0]));
         state = state.Conflict(_isUndo) is { } conflict ? throw conflict : await CheckAsync(state, cancellationToken);
         IEnumerable<EtcdSshTarget?> skipped =
-            Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(TargetOf(m)));
+            Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(m.SshTargetOrDefault()));
         await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.HostName) && !skipped.Contains(t)), cancellationToken);
         return state;
-
-        static EtcdSshTarget TargetOf(EtcdMember member) => member.SshTarget ?? new EtcdSshTarget(member.Address, null, null);
     }
 
     /// <summary>Throws if the procedure cannot run in the observed state. Returns the state with any further observations.</summary>

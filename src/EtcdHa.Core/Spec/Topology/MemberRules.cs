@@ -81,6 +81,19 @@ internal static class MemberRules
         }
     }
 
+    /// <summary>Returns the member's own SSH target, or else a target with its address and the given port and user.</summary>
+    /// <exception cref="EtcdTopologyException"><c>MemberAddressLoopback</c>: SSH would make the workstation the member's host.</exception>
+    public static EtcdSshTarget SshTargetOrDefault(this EtcdMember member, int? port = null, string? userName = null)
+    {
+        if (member.SshTarget is { } own)
+        {
+            return own;
+        }
+
+        RejectLocal(member);
+        return new EtcdSshTarget(member.Address, port, userName);
+    }
+
     public static void CheckPort(string subject, string what, int? port)
     {
         if (port is < 1 or > 65535)

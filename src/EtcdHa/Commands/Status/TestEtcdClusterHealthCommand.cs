@@ -220,7 +220,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     // Returns the SSH target that -From specifies. If -From is a member's name, returns the SSH target of that member's host.
     private EtcdSshTarget? FromOf(EtcdTopology topology)
         => topology.Members.FirstOrDefault(m => m.Name == From?.HostName) is { } member
-            ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
+            ? member.SshTargetOrDefault(From!.Port, From.UserName)
             : From;
 
     // Adds a warning to each health result that reports an unexpected cluster ID. The expected ID is computed from the topology and its

@@ -42,13 +42,15 @@ public sealed class BadInputTests : CommandTest
     [InlineData("Install-EtcdKubeletService")]
     [InlineData("Copy-EtcdMemberFiles")]
     [InlineData("Install-EtcdStaticPod")]
-    [InlineData("Install-EtcdCluster")]
-    [InlineData("Uninstall-EtcdCluster")]
-    public void A_command_that_changes_hosts_refuses_a_topology_on_loopback(string command)
+    [InlineData("Install-EtcdCluster -Confirm:$false")]
+    [InlineData("Uninstall-EtcdCluster -Confirm:$false")]
+    [InlineData("Import-EtcdCluster -StagingPath ./other")]
+    [InlineData("Test-EtcdClusterHealth -From infra0")]
+    public void A_command_that_connects_to_hosts_refuses_a_topology_on_loopback(string command)
     {
         Run("$topology = New-EtcdTopology infra0=127.0.0.1 -KeyAlgorithm ECDSA-P256; $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
 
-        Assert.Equal(["MemberAddressLoopback"], Session.Invoke($"$topology | {command} -Confirm:$false").ErrorIds);
+        Assert.Equal(["MemberAddressLoopback"], Session.Invoke($"$topology | {command}").ErrorIds);
     }
 
     [Theory]

@@ -27,16 +27,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     /// unreadable, is malformed or uses an unsupported feature. The error ID is <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>,
     /// <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c> or
     /// <c>SshConfigUnsupported</c>.</exception>
-    public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology)
-    {
-        // SSH to a loopback address would make the workstation the member's host.
-        if (member.SshTarget is null)
-        {
-            MemberRules.RejectLocal(member);
-        }
-
-        return Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
-    }
+    public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
+        Resolve(member.SshTargetOrDefault(), topology.Ssh, member);
 
     /// <summary>Returns the effective SSH settings for connecting to a host that is not part of any topology.</summary>
     /// <remarks>Throws the same errors as the overload for a member.</remarks>
