@@ -20,18 +20,31 @@ param()
 $ErrorActionPreference = 'Stop'
 $PSNativeCommandUseErrorActionPreference = $false
 
-# For each etcd version, a Kubernetes version whose manifest has only flags that this etcd accepts.
-$kubernetesFor = @{ '3.4' = 'v1.30.14'; '3.5' = 'v1.33.13'; '3.6' = 'v1.36.3'; '3.7' = 'v1.37.1' }
+# Returns a Kubernetes version whose manifest works with an etcd version, or nothing.
+function Get-KubernetesVersion([version] $Etcd) {
+    if ($Etcd -ge '3.8') { return }
+    if ($Etcd -ge '3.7') { return 'v1.37.1' }
+    if ($Etcd -ge '3.6') { return 'v1.36.3' }
+    if ($Etcd -ge '3.5.11') { return 'v1.33.13' }
+    if ($Etcd -ge '3.4') { return 'v1.24.17' }
+}
 
 function Find-Program([string[]] $Name) {
-    (Get-Command $Name -CommandType Application -ErrorAction Ignore | Select-Object -First 1).Source
+    Get-Command $Name -CommandType Application -All -ErrorAction Ignore | ForEach-Object Source
 }
 
 function Install-EtcdFromConda([string] $Folder) {
-    $conda = Find-Program micromamba, conda
+    $conda = Find-Program micromamba, conda | Select-Object -First 1
     if (-not $conda) { return }
     Write-Host 'Downloading etcd from conda-forge'
-    & $conda create --yes --quiet --prefix "$Folder/conda" --override-channels --channel conda-forge etcd 2>&1 | Write-Verbose
+
+    # By default, conda would keep the packages and the name of the environment in the home folder.
+    $before = $env:CONDA_PKGS_DIRS, $env:CONDA_REGISTER_ENVS
+    try {
+        $env:CONDA_PKGS_DIRS, $env:CONDA_REGISTER_ENVS = "$Folder/packages", 'false'
+        & $conda create --yes --quiet --prefix "$Folder/conda" --override-channels --channel conda-forge etcd 2>&1 | Write-Verbose
+    }
+    finally { $env:CONDA_PKGS_DIRS, $env:CONDA_REGISTER_ENVS = $before }
     Find-Program "$Folder/conda/bin/etcd", "$Folder/conda/bin/etcd.exe", "$Folder/conda/Library/bin/etcd.exe"
 }
 
@@ -55,12 +68,12 @@ function Expand-EtcdDebianPackage([string] $Folder) {
 
 function Get-EtcdProgram([string] $Folder) {
     foreach ($source in { Find-Program etcd }, { Install-EtcdFromConda $Folder }, { Expand-EtcdDebianPackage $Folder }) {
-        $path = & $source
-        if (-not $path) { continue }
-        if ("$(& $path --version 2>&1)" -match 'etcd Version: (?<version>(?<minor>\d+\.\d+)\.\d+)' -and $kubernetesFor[$Matches.minor]) {
-            return [pscustomobject] @{ Path = $path; Version = $Matches.version; KubernetesVersion = $kubernetesFor[$Matches.minor] }
+        foreach ($path in & $source) {
+            $version = try { [regex]::Match("$(& $path --version 2>&1)", 'etcd Version: (\d+\.\d+\.\d+)').Groups[1].Value } catch { }
+            $kubernetes = if ($version) { Get-KubernetesVersion $version }
+            if ($kubernetes) { return [pscustomobject] @{ Path = $path; Version = $version; KubernetesVersion = $kubernetes } }
+            Write-Host "Not using $path, because it is not a working etcd 3.4 to 3.7."
         }
-        Write-Host "Not using $path, because it is not etcd 3.4 to 3.7."
     }
     $message = 'The demonstration needs etcd 3.4 to 3.7 on the PATH, and could not download it. On macOS, run: brew install etcd. ' +
         'Elsewhere, unpack a release from https://github.com/etcd-io/etcd/releases and add its folder to the PATH.'
@@ -93,8 +106,23 @@ function New-EtcdProcess([string] $Program, [object] $Manifest) {
 function Stop-EtcdProcess([Diagnostics.Process] $Process) {
     # A process that was never started has no ID.
     if (-not $Process.Id) { return }
-    $Process.Kill()
+
+    # The program on the PATH can be a wrapper that starts etcd as its child.
+    $Process.Kill($true)
     $Process.WaitForExit()
+}
+
+# Waits until the running members are healthy. Fails at once if the etcd of one of them has exited.
+function Wait-EtcdHealthy {
+    foreach ($attempt in 1..20) {
+        if ($topology | Test-EtcdClusterHealth -StagingPath $staging -Member @($processes.Keys) -Quiet -Timeout 3) { return }
+        foreach ($name in $processes.Keys.Where({ $processes[$_].HasExited })) {
+            # etcd prints an invalid flag before its usage text, and any other error at the end.
+            $lines = $logs[$name].Result.Trim() -split '\n'
+            throw "The etcd of $name has exited. The first and last lines of its log:`n$($lines[0])`n$($lines[-1])"
+        }
+    }
+    throw 'The members did not become healthy within a minute.'
 }
 
 if (-not (Get-Command New-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
@@ -124,23 +152,20 @@ try {
         Write-Host "   $name has process ID $($processes[$name].Id)"
     }
 
-    Write-Host '3. Test-EtcdClusterHealth -Wait'
-    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 60
+    Write-Host '3. Check the health with Test-EtcdClusterHealth'
+    Wait-EtcdHealthy
+    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging
     Write-Host ($health | Out-String -Width 130)
 
     $stopped = ($health | Where-Object { -not $_.IsLeader } | Select-Object -Last 1).Member.Name
     Write-Host "4. Stop $stopped, and check the health again"
     Stop-EtcdProcess $processes[$stopped]
     $processes.Remove($stopped)
-    $null = $topology | Test-EtcdClusterHealth -StagingPath $staging -Member @($processes.Keys) -Wait -Timeout 60
-    Write-Host ($topology | Test-EtcdClusterHealth -StagingPath $staging | Out-String -Width 130)
+    Wait-EtcdHealthy
+    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging
+    Write-Host ($health | Out-String -Width 130)
+    if ("$($health.Where({ -not $_.Healthy }).Member)" -ne $stopped) { throw "Only $stopped should be unhealthy." }
     Write-Host 'Two of three members are a quorum, so the cluster is still available.'
-}
-catch {
-    foreach ($name in $processes.Keys.Where({ $processes[$_].HasExited })) {
-        Write-Warning "etcd of $name has exited: $($logs[$name].Result.Trim() -split '\n' | Select-Object -Last 1)"
-    }
-    throw
 }
 finally {
     foreach ($process in $processes.Values) { Stop-EtcdProcess $process }

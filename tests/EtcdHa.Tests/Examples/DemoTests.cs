@@ -60,6 +60,28 @@ public sealed partial class DemoTests : IDisposable
         Assert.Empty(Directory.GetDirectories(Temporary, "etcdha-*"));
     }
 
+    [Fact]
+    public void An_etcd_that_cannot_run_is_passed_over_and_one_that_exits_is_quoted()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Assert.Skip("The programs are shell scripts.");
+            return;
+        }
+
+        string[] programs = ["not a program", "#!/bin/sh\necho 'etcd Version: 3.3.25'", "#!/bin/sh\necho 'etcd Version: 3.5.9'; echo 'bad flag' >&2"];
+        foreach ((int index, string program) in programs.Index())
+        {
+            File.SetUnixFileMode(_folder.Write($"{index}/etcd", program), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        PwshResult result = Pwsh.Run(Command($"$env:PATH = '{_folder["0"]}:{_folder["1"]}:{_folder["2"]}'"));
+
+        Assert.Equal(1, result.ExitCode);
+        Wording.Mentions(result.Errors, "infra0", "bad flag");
+        RequireNothingLeft(result.Output);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     // CI must not pass without the demonstration.
