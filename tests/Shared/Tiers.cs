@@ -10,13 +10,6 @@ public sealed class IntegrationAttribute : Attribute, ITraitAttribute
     public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "integration")];
 }
 
-/// <summary>Marks a long test outside the lab project. Only <c>build.ps1 -Task Soak</c> runs it.</summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-public sealed class SoakAttribute : Attribute, ITraitAttribute
-{
-    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("tier", "soak")];
-}
-
 /// <summary>Marks a lab test that <c>build.ps1 -Task Test</c> runs.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SmokeAttribute : Attribute, ITraitAttribute
