@@ -110,7 +110,7 @@ function Write-RunLine {
 
 function Get-LastLine {
     param([hashtable] $Run)
-    Format-TestName ("$(Get-Content "$($Run.Path).log" -Tail 1)" -replace '\e\[[0-9;]*m| \[STARTING\]$').Trim() -Width 80
+    Format-TestName ("$(Get-Content -LiteralPath "$($Run.Path).log" -Tail 1)" -replace '\e\[[0-9;]*m| \[STARTING\]$').Trim() -Width 80
 }
 
 function Format-TestName {
@@ -128,7 +128,7 @@ function Read-Result {
     $job, $path, $seconds = $Run.Job.Name, $Run.Path, $Run.Clock.Elapsed.TotalSeconds
     if ($Run.Job.NoReport -and -not $Failure) { return New-TestResult $job $job $job Passed $seconds }
 
-    $report = try { [xml] (Get-Content "$path.xml" -Raw) } catch { }
+    $report = try { [xml] (Get-Content -LiteralPath "$path.xml" -Raw) } catch { }
     $results = @(foreach ($case in ${report}?.SelectNodes('//testcase')) {
             $failed, $skipped = $case.SelectSingleNode('failure|error'), $case.SelectSingleNode('skipped')
             $outcome = if ($failed) { 'Failed' } elseif ($skipped -or $case.GetAttribute('status') -notin '', 'Passed') { 'Skipped' } else { 'Passed' }
@@ -140,7 +140,7 @@ function Read-Result {
     # A crash, a failed cleanup or a filter that matches nothing is a failure, too.
     $hasError = $Failure -or ${report}?.SelectSingleNode('//testsuite/error | //*[@errors > 0]')
     if (-not $results -or ($hasError -and $results.Outcome -notcontains 'Failed')) {
-        $log = Get-Content "$path.log" -Tail 30 | Out-String
+        $log = Get-Content -LiteralPath "$path.log" -Tail 30 | Out-String
         New-TestResult $job $job $job Failed $seconds "$($Failure ? $Failure : 'The report is empty or has an error'). The end of $path.log:`n$log"
     }
 }
@@ -156,6 +156,7 @@ Writes all results as one JUnit report.
 #>
 function Export-TestReport {
     param([object[]] $Result, [string] $Path)
+    $notXml = '[\x00-\x08\x0b-\x1f\ufffe\uffff]'
     $xml = [Xml.XmlWriter]::Create($Path, [Xml.XmlWriterSettings] @{ Indent = $true })
     $xml.WriteStartElement('testsuites')
     foreach ($job in $Result | Group-Object Job) {
@@ -167,10 +168,10 @@ function Export-TestReport {
         foreach ($test in $job.Group) {
             $xml.WriteStartElement('testcase')
             $xml.WriteAttributeString('classname', $test.Class)
-            $xml.WriteAttributeString('name', $test.Name)
+            $xml.WriteAttributeString('name', ($test.Name -replace $notXml))
             $xml.WriteAttributeString('time', "$($test.Seconds)")
             if ($test.Outcome -ne 'Passed') {
-                $xml.WriteElementString(($test.Outcome -eq 'Failed' ? 'failure' : 'skipped'), ($test.Message -replace '[\x00-\x08\x0b-\x1f]'))
+                $xml.WriteElementString(($test.Outcome -eq 'Failed' ? 'failure' : 'skipped'), ($test.Message -replace $notXml))
             }
             $xml.WriteEndElement()
         }

@@ -47,7 +47,8 @@ function New-OlderPowerShellJob {
     New-PesterJob "acceptance-$Version" ($Argument + '-Core', '-PowerShellVersion', $Version) $program
 }
 
-# Returns the set-up step for an entry of a part's Needs. Tests whose download has no source on this machine skip themselves.
+# Returns the set-up step for an entry of a part's Needs. Tests whose download has no source on this machine skip themselves,
+# except in CI, which then fails.
 function New-DownloadStep {
     param([string] $Need)
     if ($Need -eq 'pester' -and -not (Test-Path $pester)) {
@@ -56,7 +57,7 @@ function New-DownloadStep {
     if ($obstacle) { return }
     switch ($Need) {
         'tools' { New-Step install-tools ($lab, 'tools') -Lane lab }
-        'real' { if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
+        'real' { if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES -or $Task -eq 'CI') { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
         { $_ -in '1.17.5', 's3' } { if (Test-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
         'wine' { if ($isX64) { New-Step download-wine ($lab, 'fetch', 'wine') -Lane lab } }
     }

@@ -3,9 +3,11 @@
 
 # Root in a container usually lacks some of these. Each attempt ends with its own namespaces, and leaves nothing behind.
 verb_check() {
-    local root
+    local capability root
     unshare --mount --net --pid --uts --ipc --fork --mount-proc true 2>/dev/null || die "this machine does not allow new namespaces"
-    has_capability 12 || die "this machine does not allow changes to the network (CAP_NET_ADMIN)"
+    for capability in 12:NET_ADMIN 18:SYS_CHROOT 19:SYS_PTRACE; do
+        has_capability "${capability%:*}" || die "root lacks the capability ${capability#*:} on this machine"
+    done
     unshare --mount sh -ec 'mount -t tmpfs tmpfs /tmp; cd /tmp; mknod null c 1 3; : >null' 2>/dev/null ||
         die "this machine does not allow new mounts and device files"
     unshare --mount sh -ec 'mount -t tmpfs tmpfs /tmp; cd /tmp; mkdir a b c d; mount -t overlay overlay -o lowerdir=a,upperdir=b,workdir=c d' 2>/dev/null ||
