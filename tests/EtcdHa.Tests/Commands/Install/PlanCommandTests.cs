@@ -125,7 +125,9 @@ public sealed class PlanCommandTests : CommandTest
     [Fact]
     public void A_plan_that_loses_the_quorum_is_refused_without_its_own_switch()
     {
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan() with { KeepsQuorum = false });
+        // The cluster guard tries to reach the hosts first.
+        EtcdMember[] refusing = [.. Wanted.Members.Select((member, i) => member with { SshTarget = new($"127.0.0.1:{i + 1}") })];
+        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan() with { Topology = Wanted with { Members = refusing }, KeepsQuorum = false });
         ErrorRecord error = Refusal("$plan | Invoke-EtcdPlan", "PlanBreaksQuorum", "InvokeEtcdPlan");
         Assert.Contains("QUORUM IS LOST", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Contains("-AllowQuorumLoss", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
