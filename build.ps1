@@ -79,17 +79,18 @@ function Invoke-Quietly {
 }
 
 function New-Step {
-    param([string] $Name, [string[]] $Command, [string] $Lane)
-    @{ Name = $Name; Command = $Command; Lane = $Lane; NoReport = $true }
+    param([string] $Name, [string[]] $Command, [string] $Lane, [switch] $Optional)
+    @{ Name = $Name; Command = $Command; Lane = $Lane; NoReport = $true; Optional = $Optional }
 }
 
-# Runs set-up steps at the same time, and stops the build if one fails.
+# Runs set-up steps at the same time, and stops the build if a required one fails. The others finish first, because a killed apt needs repair.
 function Invoke-Step {
     param([hashtable[]] $Step)
-    $failed = Invoke-Job $Step "$root/output/logs" -ThrottleLimit 4 | Where-Object Outcome -EQ Failed | Select-Object -First 1
+    $required = $Step.Where({ -not $_.Optional }).Name
+    $failed = Invoke-Job $Step "$root/output/logs" -ThrottleLimit 4 | Where-Object { $_.Outcome -eq 'Failed' -and $_.Job -in $required }
     if ($failed) {
-        Write-Host $failed.Message
-        throw "The step $($failed.Name) failed."
+        $failed.Message | Write-Host
+        throw "This step failed: $($failed.Job -join ', ')."
     }
 }
 
@@ -194,7 +195,7 @@ function Add-ReadyToRun {
     $package = "microsoft.netcore.app.crossgen2.$runtime"
     $compiler = "$root/output/$package/$dotnet/tools/crossgen2$(if ($IsWindows) { '.exe' })"
     if (-not (Test-Path $compiler)) {
-        $null = Invoke-Job (New-Step download-crossgen ('dotnet', 'package', 'download', "$package@$dotnet", '--output', "$root/output")) "$root/output/logs"
+        Invoke-Step (New-Step download-crossgen ('dotnet', 'package', 'download', "$package@$dotnet", '--output', "$root/output") -Optional)
     }
     if (-not (Test-Path $compiler)) {
         Write-Warning "Could not download $package $dotnet. The module works without precompiled assemblies, but its first command takes a second longer."
@@ -254,14 +255,23 @@ function Invoke-Lab {
 
     'Starting three hosts. The first run also downloads and builds their disks.'
     $null = & $lab status 2>&1
+    $isUp = $LASTEXITCODE -eq 0
+    Invoke-Step @(
+        New-BuildStep src/EtcdHa
+        if (-not $isUp -and ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES)) {
+            New-Step download-kubernetes ($lab, 'fetch', 'real') -Optional:(-not $KubernetesPath)
+        }
+    )
+
     $kubelet = @()
-    if ($LASTEXITCODE -eq 0) {
+    & $lab fetched real
+    if ($isUp) {
         $running = & $lab exec printenv ETCDHA_LAB_KUBELET
         "Using the hosts that are already running (kubelet: $running). For new hosts, run tests/Lab/lab down first."
     }
-    elseif ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES) { $kubelet = '--kubelet', 'real' }
-    else { 'Using the stand-in kubelet, because neither micromamba nor conda is on the PATH.' }
-    Invoke-Step (New-BuildStep src/EtcdHa), (New-Step start-hosts (($lab, 'up') + $kubelet))
+    elseif ($LASTEXITCODE -eq 0) { $kubelet = '--kubelet', 'real' }
+    else { 'Using the stand-in kubelet, because Kubernetes could not be installed with micromamba or conda.' }
+    Invoke-Step (New-Step start-hosts (($lab, 'up') + $kubelet))
 
     # A cluster is bootstrapped once, so new hosts need a new staging folder.
     $hasData = 'infra0', 'infra1', 'infra2' | Where-Object { & $lab ssh $_ sudo test -d /var/lib/etcd/member; $LASTEXITCODE -eq 0 }
