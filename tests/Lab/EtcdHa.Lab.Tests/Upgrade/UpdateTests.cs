@@ -130,7 +130,9 @@ public sealed class UpdateTests(OwnClusters clusters)
         Update(session, "Update-EtcdCluster -Undo");
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
 
+        // An upgrade keeps the flags of the manifest on the host. Only an installation removes the flag that etcd 3.5 rejects.
         session.Set("topology", topology);
+        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast");
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16");
         Assert.Equal(["3.5.16", "3.5.16", "3.5.16"], Versions(session));
