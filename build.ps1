@@ -148,9 +148,7 @@ function Invoke-Part {
         )
         if ($Task -ne 'Unit') { New-Package }
         $prefixes = @($labs | ForEach-Object { @{ Prefix = (Get-Lab $_) + 'exec' } })
-
-        # A job that hangs fails with the end of its log, instead of using up the time limit of CI.
-        Invoke-Job ($Selected | ForEach-Object { & $_.Jobs }) $results -Lab $prefixes -TimeLimit ($Task -eq 'Soak' ? '0:45:00' : '0:25:00')
+        Invoke-Job ($Selected | ForEach-Object { & $_.Jobs }) $results -Lab $prefixes
     }
     finally {
         foreach ($name in $labs) {

@@ -23,7 +23,7 @@ The folder for each job's log and report.
 Hash tables. Prefix: the command that runs a program inside that lab. Without a lab, jobs with OnLab run outside.
 
 .PARAMETER TimeLimit
-A job that takes longer is killed and fails.
+A job that takes longer is killed, and fails with the end of its log instead of using up the time limit of CI.
 
 .OUTPUTS
 One result for each test: Job, Class, Name, Outcome (Passed, Failed or Skipped), Seconds, Message.
