@@ -8,10 +8,13 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     // TEST-NET-1: nothing answers there.
     private const string Hosts = "-SshTarget ubuntu@192.0.2.10, '192.0.2.11:2222', ubuntu@192.0.2.10";
 
+    // A plan shows the SSH user, which by default is the user who runs the tests.
+    private const string StageForRoot = "$PSDefaultParameterValues['New-EtcdTopology:SshUser'] = 'root'; " + Stage;
+
     [Fact]
     public void Each_host_is_in_the_plan_once_and_nothing_is_connected_to()
     {
-        Run(Stage);
+        Run(StageForRoot);
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | Copy-EtcdClientFiles {Hosts} -Member infra[12] -WhatIf").Output);
         Assert.Matches(@"\n +ubuntu@192\.0\.2\.10, \S*@192\.0\.2\.11:2222: ", Assert.Single(Session.Host.Lines));
@@ -22,7 +25,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     [Fact]
     public void Results_of_a_step_are_one_cluster_and_the_first_members_certificate_is_taken()
     {
-        Run(Stage + "$topology | New-EtcdCertificateSet | Copy-EtcdClientFiles -ComputerName 192.0.2.10 -WhatIf");
+        Run(StageForRoot + "$topology | New-EtcdCertificateSet | Copy-EtcdClientFiles -ComputerName 192.0.2.10 -WhatIf");
         Wording.Approve(Assert.Single(Session.Host.Lines));
     }
 
