@@ -4,6 +4,8 @@
 # Each xUnit test project is an executable.
 $core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
 
+$labSkipReason = $obstacle ? "the lab cannot start, because $obstacle" : $null
+
 function Get-TestProgram {
     param([string] $Project)
     'dotnet', 'exec', "$root/tests/$Project/bin/Release/net10.0/$(Split-Path $Project -Leaf).dll", '-noColor', '-noLogo', '-noAutoReporters'
@@ -16,7 +18,7 @@ function New-XunitJob {
 
 function New-LabJob {
     param([string] $Name, [string[]] $Filter)
-    (New-XunitJob $Name $inLab $Filter) + @{ OnLab = $true; Skip = $obstacle ? "the lab cannot start, because $obstacle" : $null }
+    (New-XunitJob $Name $inLab $Filter) + @{ OnLab = $true; Skip = $labSkipReason }
 }
 
 # The integration tests run inside a lab, because the lab provides the etcd programs.
@@ -36,7 +38,7 @@ function New-PesterJob {
     $homeFolder = New-Item -ItemType Directory "$root/output/home/$Name" -Force
     $environment = @(if (-not $IsWindows) { 'env', "HOME=$homeFolder" })
     $script = '-NoProfile', '-File', "$root/tests/Acceptance/Invoke-Acceptance.ps1", '-Pester', "$pester/tools/Pester.psd1", '-Package', "$root/output"
-    $reason = @(if ($obstacle) { '-SkipReason', "the lab cannot start, because $obstacle" })
+    $reason = @(if ($labSkipReason) { '-SkipReason', $labSkipReason })
     @{ Name = $Name; Command = $environment + $PowerShell + $script + $Argument + $reason + '-ResultPath'; OnLab = $true }
 }
 

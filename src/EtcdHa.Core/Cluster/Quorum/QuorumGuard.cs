@@ -534,7 +534,8 @@ internal sealed class QuorumGuard(
         {
             ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
             disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
-            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.HealthyPeriod);
+            TimeSpan period = view.Quorum.HasQuorum == false ? settings.StabilityPeriod : settings.HealthyPeriod;
+            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : period);
             if (decision.IsAllowed)
             {
                 if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers

@@ -229,6 +229,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [RealStabilityPeriod]
     public async Task Fault30_On_a_flapping_network_no_member_is_restarted_and_the_same_command_does_it_later()
     {
         string before = Hosts[1].Processes();

@@ -252,6 +252,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
     // The members hang in turn for longer than an election takes.
     [LabFact]
+    [RealStabilityPeriod]
     public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
