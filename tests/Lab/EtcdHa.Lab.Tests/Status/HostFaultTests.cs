@@ -64,7 +64,9 @@ public sealed class HostFaultTests(OwnClusters clusters)
     {
         using var folder = OperatorFolder.Build(clusters.Reset());
         folder.Succeed("T | Stop-EtcdMember -Member infra1");
-        Host.Root("truncate -s 12288 /var/lib/etcd/member/snap/db");
+
+        // Only the two meta pages stay. A small database can have all its data in the third page.
+        Host.Root("truncate -s 8192 /var/lib/etcd/member/snap/db");
         folder.Run("T | Start-EtcdMember -Member infra1 -HealthTimeout 3");
 
         Assert.Matches("etcd's log: (panic|fatal error): ", Status(folder).Findings.First(f => f.Member == Host.Name).Evidence);
