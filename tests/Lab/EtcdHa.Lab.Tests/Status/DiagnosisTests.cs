@@ -57,7 +57,9 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         using var folder = OperatorFolder.Build(clusters.Reset());
         using var crashes = new PlantedFault(() => host.Root("systemctl stop crashes || :"));
         host.Root("""
-            cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid); pkill -KILL -x etcd
+            cd /run/kubelet-standin
+            until [ -s pods/kube-system_etcd/uid ]; do sleep 0.1; done
+            echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid); pkill -KILL -x etcd
             systemd-run --collect --unit crashes sh -c 'for i in $(seq 1000); do pkill -KILL --older 3 -x etcd; sleep 0.1; done'
             """);
 
