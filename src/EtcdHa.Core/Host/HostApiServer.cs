@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
@@ -53,7 +52,7 @@ internal sealed record HostApiServer(
                 .. answer.Rows("server", 3).Select(f => new ApiServerProcess(
                     int.Parse(f[0], CultureInfo.InvariantCulture),
                     long.Parse(f[1], CultureInfo.InvariantCulture),
-                    ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(RemoteText.Sanitize)))),
+                    ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(TerminalText.Sanitize)))),
             ],
             answer.State.Units[MemberSteps.KubeletUnit].IsRunning);
     }

@@ -34,7 +34,8 @@ internal static class OperationRecord
             if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 2000 "{{Folder}}/$kind" | head -n 1)"; fi
         done
         """.ReplaceLineEndings("\n"),
-        answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));
+        answer => answer.Rows("unfinished", 2)
+            .ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => TerminalText.Sanitize(row[1])));
 
     /// <summary>
     /// Returns the command lines that the user must run to finish an interrupted operation, such as an upgrade. The operation saved these

@@ -1,7 +1,6 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
@@ -128,7 +127,7 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, RemoteText.Sanitize(other),
+            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, TerminalText.Sanitize(other),
                 topology.DataDirectory)
             { Subject = member };
 }

@@ -4,7 +4,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -30,9 +29,9 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             StagingPath = _target.StagingPath,
             HostName = _target.HostName,
             Kind = kind,
-            Target = RemoteText.Sanitize(target),
+            Target = TerminalText.Sanitize(target),
             Expected = expected ?? Absent,
-            Actual = RemoteText.Sanitize(actual ?? Absent),
+            Actual = TerminalText.Sanitize(actual ?? Absent),
             Severity = severity,
         };
 

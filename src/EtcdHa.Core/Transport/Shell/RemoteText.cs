@@ -10,18 +10,9 @@ internal static class RemoteText
     private const int MaximumCharacters = 800;
 
     /// <summary>
-    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="Sanitize"/>. All host output passes through this method.
+    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="TerminalText"/>. All host output passes through this method.
     /// </summary>
-    public static string Decode(ReadOnlySpan<byte> bytes) => Sanitize(Encoding.UTF8.GetString(bytes));
-
-    /// <summary>
-    /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
-    /// </summary>
-    public static string Sanitize(string text)
-        => text.Any(IsTerminalControl)
-            ? new string(
-                [.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
-            : text;
+    public static string Decode(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
 
     /// <summary>Returns the last non-empty lines of a remote command's output, joined by <c>"; "</c>.</summary>
     /// <returns>At most 5 lines and 800 characters, without control characters; "no message" if there are no lines.</returns>
@@ -47,10 +38,4 @@ internal static class RemoteText
             .. line.Replace('\t', ' ')
                 .Where(c => char.GetUnicodeCategory(c) is not (UnicodeCategory.Control or UnicodeCategory.Format)),
         ]).Trim();
-
-    // Checks whether a character is a control or format character that must not reach the terminal. Newline and tab are allowed. So are
-    // 0x1E and 0x1F, which EtcdHa's scripts use as field separators, and the byte order mark U+FEFF.
-    private static bool IsTerminalControl(char c)
-        => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
-            && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
 }
