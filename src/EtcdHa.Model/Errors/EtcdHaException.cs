@@ -43,6 +43,6 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     {
         string text = Texts.GetString(key, CultureInfo.InvariantCulture)
             ?? throw new MissingManifestResourceException($"Errors.resx has no text '{key}'.");
-        return string.Format(CultureInfo.InvariantCulture, text, arguments);
+        return TerminalText.Sanitize(string.Format(CultureInfo.InvariantCulture, text, arguments));
     }
 }

@@ -83,11 +83,11 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     public void WriteError(ErrorRecord error) => Post(() => cmdlet.WriteError(error));
 
-    public void WriteWarning(string text) => Post(() => cmdlet.WriteWarning(text));
+    public void WriteWarning(string text) => Post(() => cmdlet.WriteWarning(TerminalText.Sanitize(text)));
 
-    public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(text));
+    public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(TerminalText.Sanitize(text)));
 
-    public void WriteDebug(string text) => Post(() => cmdlet.WriteDebug(text));
+    public void WriteDebug(string text) => Post(() => cmdlet.WriteDebug(TerminalText.Sanitize(text)));
 
     public void WriteInformation(InformationRecord record) => Post(() => cmdlet.WriteInformation(record));
 

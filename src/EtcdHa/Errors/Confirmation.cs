@@ -8,10 +8,10 @@ namespace EtcdHa.Errors;
 internal static class Confirmation
 {
     public static bool ConfirmChange(this PSCmdlet cmdlet, string target, string action)
-        => Ask(cmdlet, () => cmdlet.ShouldProcess(target, action));
+        => Ask(cmdlet, () => cmdlet.ShouldProcess(TerminalText.Sanitize(target), TerminalText.Sanitize(action)));
 
     public static bool ConfirmChange(this PSCmdlet cmdlet, string description, string question, string caption)
-        => Ask(cmdlet, () => cmdlet.ShouldProcess(description, question, caption));
+        => Ask(cmdlet, () => cmdlet.ShouldProcess(TerminalText.Sanitize(description), TerminalText.Sanitize(question), caption));
 
     private static bool Ask(PSCmdlet cmdlet, Func<bool> shouldProcess)
     {

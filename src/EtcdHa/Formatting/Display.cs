@@ -255,11 +255,12 @@ public static class Display
     /// <summary>Formats a table cell that shows the path of a snapshot file, followed by the defects that were found in the file.</summary>
     public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
 
-    /// <summary>Formats a path as <c>./name</c> if it is inside the given folder. Any other path is returned unchanged.</summary>
+    /// <summary>Formats a path, as <c>./name</c> if it is inside the given folder. Control characters are replaced.</summary>
     public static string RelativePath(string path, string folder)
-        => folder.Length > 1 && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
-            ? "." + path[folder.Length..]
-            : path;
+        => TerminalText.Sanitize(
+            folder.Length > 1 && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
+                ? "." + path[folder.Length..]
+                : path);
 
     /// <summary>
     /// Formats a table cell for a journal entry. The first line is the command that was run. If the command has an unfinished plan step,

@@ -72,7 +72,7 @@ public static partial class TextViews
     {
         int width = Width - lineEnd.Length;
         string line = prefix;
-        foreach (string word in Word().Matches(text).Select(match => match.Value))
+        foreach (string word in Word().Matches(TerminalText.Sanitize(text)).Select(match => match.Value))
         {
             if (line.Length + word.Length <= width)
             {
@@ -97,6 +97,6 @@ public static partial class TextViews
     private static partial Regex IndentedCommand();
 
     // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.
-    [GeneratedRegex(" *(('[^']*')+[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]
+    [GeneratedRegex(" *(('[^']*')+[^ ]*|\"(`.|[^\"`])*\"[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]
     private static partial Regex Word();
 }

@@ -20,7 +20,7 @@ internal sealed class Advice(StatusFacts facts)
             Id = id,
             Severity = severity,
             Member = member,
-            Evidence = AsEvidence(evidence),
+            Evidence = TerminalText.Sanitize(AsEvidence(evidence)),
             Runbook = Runbooks.For(id),
             Actions =
             [

@@ -37,7 +37,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
         EtcdAction action = new()
         {
             Condition = Condition,
-            Description = Description,
+            Description = TerminalText.Sanitize(Description),
             Members = [.. Members.Select(m => m.Name)],
             DataLoss = DataLoss,
         };

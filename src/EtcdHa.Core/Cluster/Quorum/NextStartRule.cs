@@ -127,7 +127,5 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, TerminalText.Sanitize(other),
-                topology.DataDirectory)
-            { Subject = member };
+            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, other, topology.DataDirectory) { Subject = member };
 }

@@ -92,6 +92,8 @@ internal sealed class SnapshotContent
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
+    private static string Text(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
+
     private void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         _entries++;
@@ -105,7 +107,7 @@ internal sealed class SnapshotContent
 
         try
         {
-            AddRecord(bucket, Encoding.UTF8.GetString(key), key, value);
+            AddRecord(bucket, Text(key), key, value);
         }
         catch (Exception e) when (e is JsonException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
         {
@@ -126,10 +128,10 @@ internal sealed class SnapshotContent
                 break;
             case ("members", _):
                 Member member = JsonSerializer.Deserialize<Member>(value, AnyCase) ?? throw new JsonException();
-                _members.Add(new(name, member.Name ?? "")
+                _members.Add(new(name, TerminalText.Sanitize(member.Name ?? ""))
                 {
-                    PeerUrls = member.PeerUrls ?? [],
-                    ClientUrls = member.ClientUrls ?? [],
+                    PeerUrls = [.. member.PeerUrls?.OfType<string>().Select(TerminalText.Sanitize) ?? []],
+                    ClientUrls = [.. member.ClientUrls?.OfType<string>().Select(TerminalText.Sanitize) ?? []],
                     IsLearner = member.IsLearner,
                 });
                 break;
@@ -140,10 +142,10 @@ internal sealed class SnapshotContent
                 _snapshot = _snapshot with { IsAuthEnabled = value is [1] };
                 break;
             case ("cluster", "clusterVersion"):
-                _snapshot = _snapshot with { ClusterVersion = Encoding.UTF8.GetString(value) };
+                _snapshot = _snapshot with { ClusterVersion = Text(value) };
                 break;
             case ("meta", "storageVersion"):
-                _snapshot = _snapshot with { StorageVersion = Encoding.UTF8.GetString(value) };
+                _snapshot = _snapshot with { StorageVersion = Text(value) };
                 break;
             case ("meta", "consistent_index"):
                 _snapshot = _snapshot with { ConsistentIndex = BinaryPrimitives.ReadUInt64BigEndian(value) };

@@ -28,7 +28,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         IgnoreReadOnlyProperties = true,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter() },
+        Converters = { new JsonStringEnumConverter(), new UntrustedText() },
     };
 
     /// <summary>The path of the snapshot without compression and encryption.</summary>
@@ -263,5 +263,13 @@ internal sealed partial class BackupFiles(string snapshotPath)
         {
             return null;
         }
+    }
+
+    private sealed class UntrustedText : JsonConverter<string>
+    {
+        public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+            => TerminalText.Sanitize(reader.GetString()!);
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
     }
 }

@@ -31,7 +31,8 @@ internal static class RestoreTopology
         EtcdTopology usable = TopologyStore.MapPaths(saved, Existing);
         if (missing.Count > 0)
         {
-            warn($"The topology in the backup refers to SSH files that this workstation does not have: {string.Join(", ", missing)}. "
+            string files = TerminalText.Sanitize(string.Join(", ", missing));
+            warn($"The topology in the backup refers to SSH files that this workstation does not have: {files}. "
                 + "Your OpenSSH configuration and default files are used instead.");
         }
 

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>Builds the PowerShell command lines that messages suggest to the operator.</summary>
-internal static class CommandText
+internal static partial class CommandText
 {
     /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
     public const string StagingName = "etcd-staging";
@@ -31,6 +33,31 @@ internal static class CommandText
         return isPlain ? text : Quote(text);
     }
 
-    /// <summary>Returns a text as a single-quoted PowerShell string.</summary>
-    public static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+    /// <summary>Returns a text as a PowerShell string literal that fits one line and has no control characters.</summary>
+    public static string Quote(string text)
+    {
+        // PowerShell takes this argument for its stop-parsing token, even in quotes.
+        if (text == "--%")
+        {
+            return $"('{text}')";
+        }
+
+        if (!Unprintable().IsMatch(text))
+        {
+            return $"'{SingleQuote().Replace(text, "$0$0")}'";
+        }
+
+        string escaped = SpecialInDoubleQuotes().Replace(text, "`$0");
+        return $"\"{Unprintable().Replace(escaped, c => $"`u{{{(int)c.Value[0]:x}}}")}\"";
+    }
+
+    // PowerShell also treats typographic quotation marks as quotes (language specification, 2.3.5.2).
+    [GeneratedRegex(@"['\u2018-\u201B]")]
+    private static partial Regex SingleQuote();
+
+    [GeneratedRegex(@"[`$""\u201C-\u201E]")]
+    private static partial Regex SpecialInDoubleQuotes();
+
+    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]")]
+    private static partial Regex Unprintable();
 }
