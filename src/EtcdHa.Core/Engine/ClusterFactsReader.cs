@@ -39,6 +39,10 @@ internal sealed class ClusterFactsReader(
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
             InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
+
+            // Only a restore gets a topology whose recorded settings have not been read yet.
+            BackupSchedule = request is { Operation: ClusterOperation.Restore }
+                ? RecordedSettings.Apply(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
         };
         return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }

@@ -55,7 +55,8 @@ internal sealed class Advice(StatusFacts facts)
         bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
         EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts.Cluster, request)?.Id;
         return refusal is null ? proposal
-            : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange ? Allowed(Commands.Refresh())
+            : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped
+                ? Allowed(Commands.Refresh())
             : null;
     }
 }

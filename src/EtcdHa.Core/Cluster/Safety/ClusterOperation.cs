@@ -1,3 +1,5 @@
+using EtcdHa.Core.Spec.Topology;
+
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
@@ -74,8 +76,20 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// <summary>Whether a restore stops a running cluster. The topology must then list all of that cluster's members.</summary>
     public bool RollsBack { get; init; }
 
+    /// <summary>The changes that the operator makes to the topology's backup schedule. Only for scheduling backups.</summary>
+    public BackupScheduleEdit ScheduleEdit { get; init; } = new();
+
     /// <summary>Whether the command may run on a read-only cluster.</summary>
     public bool WorksOnReadOnlyCluster { get; init; }
+
+    /// <summary>Returns the backup schedule that the command writes to hosts; null if it writes none.</summary>
+    public EtcdBackupScheduleSettings? ScheduleFor(EtcdTopology topology) => Operation switch
+    {
+        ClusterOperation.ScheduleBackups => ScheduleEdit.ApplyTo(topology.BackupSchedule),
+        ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.Restore or ClusterOperation.AddMember
+            or ClusterOperation.RemoveMember or ClusterOperation.RepairMember or ClusterOperation.ChangeMember => topology.BackupSchedule,
+        _ => null,
+    };
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 }

@@ -39,7 +39,7 @@ internal static class FreshnessRule
         string[] newer =
         [
             .. Ca(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
-            .. ChangedSettings(facts, request.Operation),
+            .. CaKey(facts, request.Operation), .. Schedule(facts, request),
         ];
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
     }
@@ -62,7 +62,7 @@ internal static class FreshnessRule
     /// <summary>Returns the certificates, settings and versions that are newer on the hosts than on the workstation.</summary>
     public static IEnumerable<string> FileDifferences(ClusterFacts facts) =>
     [
-        .. Certificates(facts, Install), .. ChangedSettings(facts, Install),
+        .. Certificates(facts, Install), .. CaKey(facts, Install), .. Schedule(facts, new(Install, [])),
         .. Versions(facts) is var (running, desired) && desired < running ? [OlderVersion(running, desired)] : Array.Empty<string>(),
     ];
 
@@ -119,34 +119,35 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that another operator changed on the hosts. A setting is reported if its value on a host differs from the topology.
-    // Settings that the current operator edited in the topology are not reported. To recognize those edits, this method compares the
-    // topology with the staging folder's copy of the last applied topology.
-    private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
+    // This rule and the next find settings that another operator changed on the hosts. A setting that differs from the last applied
+    // topology is this operator's own edit, and is not reported.
+    private static IEnumerable<string> CaKey(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
-        EtcdTopology? applied = facts.Staged.Topology;
-        if (applied is null || !facts.IsBootstrapped
-            || operation is not (Install or CopyFiles or Upgrade or AddMember or RemoveMember or RepairMember or ChangeMember or Restore
-                or RotateCa))
-        {
-            yield break;
-        }
-
-        if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
+        bool copiesKey = operation is Install or CopyFiles or Upgrade or AddMember or RepairMember or ChangeMember or Restore or RotateCa;
+        bool isApplied = facts.IsBootstrapped && facts.Staged.Topology is { } applied && topology.CaKeyHost == applied.CaKeyHost;
+        if (copiesKey && isApplied && facts.Staged.HasCaKey
             && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from host {topology.CaKeyHost} "
                 + "(run Copy-EtcdMemberFiles -ReplaceCa to copy the key there again)";
         }
+    }
 
+    private static IEnumerable<string> Schedule(ClusterFacts facts, ChangeRequest request)
+    {
+        if (!facts.IsBootstrapped || request.ScheduleFor(facts.Topology) is not { } desired
+            || facts.Staged.Topology?.BackupSchedule is not { } applied || facts.Topology.BackupSchedule != applied)
+        {
+            yield break;
+        }
+
+        // An interrupted change has left the desired schedule on some hosts.
         EtcdBackupScheduleSettings[] timers =
             [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
-        if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
-            && timers.Length > 0 && !timers.Contains(schedule))
+        if (timers.Length > 0 && !timers.Contains(applied) && !timers.Contains(desired))
         {
-            yield return "the hosts have a different backup schedule than the topology "
-                + "(run Register-EtcdBackupSchedule to apply the topology's schedule)";
+            yield return "the hosts have a different backup schedule than the topology";
         }
     }
 

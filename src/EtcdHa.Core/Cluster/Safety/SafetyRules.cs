@@ -22,6 +22,7 @@ internal static class SafetyRules
             ?? BootstrapRule.OfQuorum(facts, request)
             ?? UnfinishedRule.OfOthers(facts, request)
             ?? FreshnessRule.OfContent(facts, request)
+            ?? BackupProtectionRule.Refusal(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
     // Checks that etcd could start safely on each member's host (see NextStartRule). The quorum guard repeats this check just before it

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -43,15 +44,24 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Saves the backup schedule in the topology, and installs the backup timer on the hosts. Then starts the backup service once on each
+    /// Installs the backup timer on the hosts, and saves the backup schedule in the topology. Then starts the backup service once on each
     /// host where something changed or a copy has failed, so that the user sees any failure immediately.
     /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
     {
+        var failures = new HostFailures(context.Events);
+        IReadOnlyList<EtcdMember> changed =
+            await InstallAsync(context.Topology with { BackupSchedule = schedule }, members, failures.Events, cancellationToken);
+
+        // A recorded schedule that no host has would look like an outdated topology, and the command could not be repeated.
+        if (failures.Count == members.Count)
+        {
+            return context.Topology;
+        }
+
         EtcdTopology recorded = Record(context.Topology, schedule);
-        IReadOnlyList<EtcdMember> changed = await InstallAsync(recorded, members, context.Events, cancellationToken);
         IEnumerable<EtcdMember> failed = schedule.Copy is null ? []
             : (await ObserveAsync(recorded, context.Hosts, context.Clock, cancellationToken)).Hosts
                 .Where(h => h.CopyError is not null && members.Any(m => m.Name == h.Member.Name)).Select(h => h.Member);
@@ -119,10 +129,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         ScheduledBackups?[] found = await Task.WhenAll(
             members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
-
-        // If the hosts have different backup schedules, choose the schedule that keeps the most backups.
-        EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings)
-            .MaxBy(s => s?.KeepLast);
+        EtcdBackupScheduleSettings? schedule =
+            BackupScheduleRules.Safest(found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings));
         return schedule is null ? current : Record(current, schedule);
     }
 

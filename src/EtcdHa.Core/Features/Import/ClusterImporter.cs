@@ -159,14 +159,13 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Reads the backup schedule from the hosts. If the hosts have different schedules, the schedule that keeps the most backups is used.
     private static async Task<EtcdBackupScheduleSettings?> FindScheduleAsync(
         ClusterHosts hosts, FoundHost[] found, CancellationToken cancellationToken)
     {
         var query = new HostQuery<EtcdBackupScheduleSettings?>(ScheduledBackups.SettingsScript, ScheduledBackups.ReadSettings);
         EtcdBackupScheduleSettings?[] schedules = await Task.WhenAll(
             found.Select(async host => await (await hosts.OpenAsync(host.Via, cancellationToken)).QueryAsync(query, cancellationToken)));
-        return schedules.MaxBy(schedule => schedule?.KeepLast);
+        return BackupScheduleRules.Safest(schedules);
     }
 
     // Finds the member whose host has the CA's private key, while a running cluster is being imported. If the user supplied a topology with

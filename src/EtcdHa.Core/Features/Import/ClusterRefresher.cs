@@ -58,7 +58,7 @@ internal sealed class ClusterRefresher(
             {
                 ClusterId = id,
                 CaKeyHost = CaKeyHostOf(members, CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null)),
-                BackupSchedule = own.Select(h => h.Decisions.Schedule).MaxBy(s => s?.KeepLast) ?? given.BackupSchedule,
+                BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.Decisions.Schedule)) ?? given.BackupSchedule,
                 InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
                     : MostCommon(configured.Select(h => h.Files.Settings[MemberArguments.InitialClusterToken])),
                 IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,

@@ -27,6 +27,8 @@ namespace EtcdHa.Commands;
 /// <para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the
 /// backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies
 /// the saved schedule.</para>
+/// <para>The cmdlet refuses if the hosts' schedule was changed from another workstation. It stops the copies or their encryption only if
+/// you specify an empty string for -CopyCommand or -EncryptionCertificatePath.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup and about_EtcdHa_OffsiteBackup.</para>
@@ -51,8 +53,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
-    private string? _certificate;
-    private bool _hasTimeOfDay;
+    private BackupScheduleEdit _edit = new();
 
     /// <summary>
     /// The time between backups, such as 1h or 6h. Without -TimeOfDay, the hosts' timers fire at different times within the interval, with
@@ -109,22 +110,34 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 
     private protected override string Activity => "Scheduling backups";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ScheduleBackups, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.ScheduleBackups, members) { ScheduleEdit = _edit };
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)
     {
-        _hasTimeOfDay = MyInvocation.BoundParameters.ContainsKey(nameof(TimeOfDay));
-        _certificate = string.IsNullOrEmpty(EncryptionCertificatePath)
-            ? EncryptionCertificatePath : ReadCertificate(EncryptionCertificatePath);
+        _edit = new()
+        {
+            Interval = Interval,
+            SetsTimeOfDay = MyInvocation.BoundParameters.ContainsKey(nameof(TimeOfDay)),
+            TimeOfDay = TimeOfDay,
+            KeepLast = KeepLast,
+            KeepDaily = KeepDaily,
+            KeepWeekly = KeepWeekly,
+            CopyCommand = CopyCommand,
+            CredentialsFile = CopyCredentialsFile,
+            CopyTimeout = CopyTimeout,
+            EncryptionCertificate = string.IsNullOrEmpty(EncryptionCertificatePath)
+                ? EncryptionCertificatePath : ReadCertificate(EncryptionCertificatePath),
+        };
 
         // The saved schedule is not known yet, so only the parameters are checked here.
-        BackupScheduleRules.Check(WithParameters(new() { Copy = new() { Command = "true" } }));
+        BackupScheduleRules.Check(_edit.ApplyTo(new() { Copy = new() { Command = "true" } }));
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
-        EtcdBackupScheduleSettings schedule = WithParameters(context.Topology.BackupSchedule ?? new());
+        EtcdBackupScheduleSettings schedule = _edit.ApplyTo(context.Topology.BackupSchedule);
         BackupScheduleRules.Check(schedule);
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
@@ -139,35 +152,11 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         return new BackupScheduleProcedure(context, members, schedule);
     }
 
-    private static string? Setting(string? parameter, string? saved)
-        => parameter is null ? saved : parameter.Length == 0 ? null : parameter;
-
     private string ReadCertificate(string path)
     {
         string file = FilePaths.Existing(this, path, literal: true)[0];
 
         // An empty file must fail the validation. It must not turn encryption off.
         return new StagingFiles(Path.GetDirectoryName(file)!).ReadText(file) + "\n";
-    }
-
-    private EtcdBackupScheduleSettings WithParameters(EtcdBackupScheduleSettings saved)
-    {
-        EtcdBackupCopySettings copy = saved.Copy ?? new();
-        copy = copy with
-        {
-            Command = CopyCommand ?? copy.Command,
-            CredentialsFile = Setting(CopyCredentialsFile, copy.CredentialsFile),
-            Timeout = CopyTimeout ?? copy.Timeout,
-            EncryptionCertificate = Setting(_certificate, copy.EncryptionCertificate),
-        };
-        return saved with
-        {
-            Interval = Interval ?? saved.Interval,
-            TimeOfDay = _hasTimeOfDay ? TimeOfDay : saved.TimeOfDay,
-            KeepLast = KeepLast ?? saved.KeepLast,
-            KeepDaily = KeepDaily ?? saved.KeepDaily,
-            KeepWeekly = KeepWeekly ?? saved.KeepWeekly,
-            Copy = CopyCommand is "" || copy == new EtcdBackupCopySettings() ? null : copy,
-        };
     }
 }

@@ -292,7 +292,7 @@ public sealed partial class SafetyRulesTests
         ClusterFacts withoutTimers = WithQuorum(Facts(Three with { BackupSchedule = own }));
         ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { AppliedSettings = new(false, changed) });
 
-        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
+        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
         AssertAllows(FreshnessRule.OfContent, withoutTimers);
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
         AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { AppliedSettings = new(false, own) }));

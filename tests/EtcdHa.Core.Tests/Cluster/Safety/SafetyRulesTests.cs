@@ -20,6 +20,7 @@ public sealed partial class SafetyRulesTests
     private static readonly PemWithKey Ca = Make.Authority();
     private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now);
     private static readonly EtcdTopology Three = Cluster(3);
+    private static readonly EtcdBackupScheduleSettings Encrypted = new() { Copy = new() { Command = "rclone", EncryptionCertificate = "certificate" } };
 
     private static readonly Dictionary<(string Member, string Name), PlacedCertificate> Staged
         = Cluster(5).Members.ToDictionary(m => (m.Name, Peer), m => Leaf(m, Make.Now));
@@ -162,6 +163,53 @@ public sealed partial class SafetyRulesTests
         Assert.Equal(first, InitialClusterState.For(Three with { ClusterId = null }, first));
         Assert.Equal(later, InitialClusterState.For(Three, first));
         Assert.True(InitialClusterState.AreEquivalent(first, later));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_edited_topology_does_not_drop_the_copy_or_the_encryption_of_the_backups(bool keepsCopy)
+    {
+        EtcdBackupScheduleSettings weaker = Encrypted with { Copy = keepsCopy ? Encrypted.Copy! with { EncryptionCertificate = null } : null };
+        ClusterFacts facts = WithSchedule(Encrypted) with { Topology = Three with { BackupSchedule = weaker } };
+
+        Assert.All(
+            [ScheduleBackups, Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, ClusterOperation.Restore],
+            operation => Assert.Equal("BackupProtectionDropped", Refusal(facts, operation)));
+        Assert.Null(Refusal(facts, Operate));
+    }
+
+    [Fact]
+    public void A_topology_without_a_schedule_does_not_register_the_default_schedule_over_an_encrypted_one()
+    {
+        ClusterFacts facts = WithSchedule(Encrypted) with { Topology = Three, Staged = new("/staging") };
+
+        Assert.Equal("BackupProtectionDropped", Refusal(facts, ScheduleBackups));
+    }
+
+    [Fact]
+    public void An_outdated_topology_does_not_register_its_old_encryption_certificate()
+    {
+        EtcdBackupScheduleSettings rekeyed = Encrypted with { Copy = Encrypted.Copy! with { EncryptionCertificate = "new certificate" } };
+
+        Assert.Equal("LocalStateStale", Refusal(WithSchedule(rekeyed), ScheduleBackups));
+    }
+
+    [Theory]
+    [InlineData("", null)]
+    [InlineData(null, "")]
+    public void An_explicit_parameter_drops_the_copy_or_the_encryption(string? command, string? certificate) => Assert.Null(SafetyRules.Refusal(
+        WithSchedule(Encrypted), new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { CopyCommand = command, EncryptionCertificate = certificate } }));
+
+    [Fact]
+    public void A_change_of_the_schedule_that_was_interrupted_before_it_was_recorded_can_be_repeated() => Assert.Null(SafetyRules.Refusal(
+        WithSchedule(Encrypted with { KeepLast = 3 }), new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { KeepLast = 3 } }));
+
+    // The topology has the schedule "Encrypted", and was the last one that this workstation applied.
+    private static ClusterFacts WithSchedule(EtcdBackupScheduleSettings onHosts)
+    {
+        ClusterFacts facts = WithQuorum(Facts(Three with { BackupSchedule = Encrypted }));
+        return facts with { Hosts = [.. facts.Hosts.Select(h => h with { AppliedSettings = new(HasCaKey: false, onHosts) })] };
     }
 
     private static string? Refusal(ClusterFacts facts, ClusterOperation operation, params int[] targets) => SafetyRules.Refusal(
