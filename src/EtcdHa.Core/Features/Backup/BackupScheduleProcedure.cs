@@ -41,8 +41,7 @@ internal sealed class BackupScheduleProcedure(
             + (settings.TimeOfDay is { } time ? $" from {BackupScheduleFields.Format(time)} UTC" : "")
             + $" with a systemd timer, and keep the last {settings.KeepLast} backups"
             + (settings.KeepDaily + settings.KeepWeekly > 0 ? $", {settings.KeepDaily} daily and {settings.KeepWeekly} weekly backups" : "")
-            + (settings.Copy is not { } copy ? ""
-                : $". Copy each backup {(copy.EncryptionCertificate is null ? "without" : "with")} encryption by running: {copy.Command}");
+            + BackupCopy.Describe(settings.Copy);
 
     private async Task ReportAsync(Task<EtcdTopology> change, CancellationToken cancellationToken)
     {

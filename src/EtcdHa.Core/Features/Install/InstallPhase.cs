@@ -25,7 +25,9 @@ internal static class InstallPhase
     [
         .. KubeletChanges(topology, members),
         .. FileChanges(topology, members),
-        .. Change.On(topology.BackupSchedule is null ? [] : members, $"install {BackupUnits.TimerPath}"),
+        .. Change.On(
+            topology.BackupSchedule is null ? [] : members,
+            $"install {BackupUnits.TimerPath}{BackupCopy.Describe(topology.BackupSchedule?.Copy)}"),
         .. ManifestChanges(topology, members, effect),
     ];
 

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -139,14 +140,14 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
 
     // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. Files
     // that change after the user has confirmed are still detected, because that check (PlanDrift) uses the detailed plan.
-    private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
+    private EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch
         {
             EtcdPlanPhase.Workstation => "write the plan's files to the staging folder",
             EtcdPlanPhase.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
             EtcdPlanPhase.Files => "copy files",
-            EtcdPlanPhase.BackupTimer => "install the backup timer",
+            EtcdPlanPhase.BackupTimer => "install the backup timer" + BackupCopy.Describe(request.Topology.BackupSchedule?.Copy),
             _ => step.RestartsEtcd ? "write the manifest, and restart etcd" : "set up the data directory and the manifest",
         })).Distinct(),
     ];

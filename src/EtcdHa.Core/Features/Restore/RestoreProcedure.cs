@@ -192,6 +192,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             !state.Ca.IsNew || request.IsCopy ? null
                 : $"Certificates: {Context.StagingPath} has no CA, so a new CA is created. Clients that are not in the topology's "
                     + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.",
+            .. request.NewFile is null ? [] : RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"),
         ];
         return string.Join('\n', lines.OfType<string>());
     }

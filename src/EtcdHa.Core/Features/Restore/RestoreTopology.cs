@@ -50,6 +50,17 @@ internal static class RestoreTopology
         }
     }
 
+    /// <summary>
+    /// Returns the settings that can run any program as root on the hosts, apart from the image and the copy command, which every plan
+    /// shows. Anybody who can write to a backup folder can change its topology.
+    /// </summary>
+    public static IEnumerable<string> SettingsThatRunCode(EtcdTopology topology) =>
+    [
+        .. topology.Patches.Concat(topology.Members.SelectMany(m => m.Patches)).Distinct().Select(patch => $"the manifest patch {patch}"),
+        .. topology.Members.Select(m => m.Kubelet.Settings).Prepend(topology.Kubelet.Settings).OfType<string>().Distinct()
+            .Select(settings => $"the kubelet settings {settings}"),
+    ];
+
     /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
     /// <param name="addresses">Pairs of a member name and an IP address.</param>
     /// <exception cref="EtcdTopologyException"><c>MemberNotFound</c>, or the resulting topology is invalid.</exception>

@@ -44,6 +44,10 @@ internal static partial class BackupCopy
             """);
     }
 
+    /// <summary>Returns the sentence, with a leading period, with which a plan shows the copy command; empty if there is none.</summary>
+    public static string Describe(EtcdBackupCopySettings? copy) => copy is null ? ""
+        : $". Copy each backup {(copy.EncryptionCertificate is null ? "without" : "with")} encryption by running: {copy.Command}";
+
     /// <summary>Returns a read-only query for the reason why a host cannot copy backups. The result is null if the host can.</summary>
     public static HostQuery<BackupCopyProblem?> Problem(EtcdBackupCopySettings copy) => new(
         CheckFunction(copy) + "copy_problem | sed 's/^/copy-problem|/'\n",
