@@ -141,6 +141,7 @@ internal static class StagedMember
             keys)
         {
             Optional = OptionalFiles(folder, member),
+            RotationCaSha256 = new StagedRotation(folder).CaFileHashes,
         };
     }
 

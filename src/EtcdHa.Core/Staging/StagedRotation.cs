@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
@@ -55,6 +56,13 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
                 : EtcdCaRotationPhase.TrustBoth;
         }
     }
+
+    /// <summary>The SHA-256 of each CA file that a host can have during the rotation; empty if no rotation is in progress.</summary>
+    public IReadOnlyList<string> CaFileHashes => CurrentPhase is null ? [] :
+    [
+        .. new[] { OutgoingPem, OutgoingPem + TargetPem, TargetPem + OutgoingPem, TargetPem }
+            .Select(text => Sha256Sum.Of(Encoding.UTF8.GetBytes(text))),
+    ];
 
     /// <summary>Whether a CA rotation has finished, but the files of the replaced CA are still in the staging folder.</summary>
     public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old

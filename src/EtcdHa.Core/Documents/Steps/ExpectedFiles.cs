@@ -28,6 +28,9 @@ internal sealed record ExpectedFiles(
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
 
+    /// <summary>The SHA-256 of the CA files of an unfinished CA rotation. A host with one of them only lags behind.</summary>
+    public IReadOnlyList<string> RotationCaSha256 { get; init; } = [];
+
     /// <summary>The client certificates and keys that the host of an imported member did not have. etcd does not need them.</summary>
     public IReadOnlyList<string> Optional { get; init; } = [];
 }

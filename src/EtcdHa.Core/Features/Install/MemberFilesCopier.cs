@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -23,7 +24,7 @@ internal static class MemberFilesCopier
     {
         HostState state = await session.ObserveAsync(steps, cancellationToken);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(
-            steps, state, CaPath(target), replaceCa ? null : Refusal(target));
+            steps, state, CaPath(target), replaceCa ? null : Refusal(target, state));
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
         return new EtcdMemberFiles
         {
@@ -44,7 +45,7 @@ internal static class MemberFilesCopier
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
         string ca = CaPath(target);
-        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target));
+        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target, state));
         return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
             ? throw new EtcdHostException(
                 EtcdError.HostCaNotStaged, target.HostName, ca, target.StagingPath)
@@ -55,6 +56,8 @@ internal static class MemberFilesCopier
     private static string CaPath(MemberTarget target)
         => target.Member.PathOf(target.Topology, KubeadmCertificates.CaCertificateFile);
 
-    private static EtcdHostException Refusal(MemberTarget target)
-        => new(EtcdError.HostCaMismatch, target.HostName, CaPath(target)) { Subject = target.Member };
+    // During a CA rotation, a host that was down can still have the CA file of an earlier phase.
+    private static EtcdHostException? Refusal(MemberTarget target, HostState state)
+        => new StagedRotation(new(target.StagingPath)).CaFileHashes.Contains(state.Paths.GetValueOrDefault(CaPath(target))?.Sha256) ? null
+            : new(EtcdError.HostCaMismatch, target.HostName, CaPath(target)) { Subject = target.Member };
 }

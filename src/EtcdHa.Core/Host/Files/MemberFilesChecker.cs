@@ -145,8 +145,9 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
                 KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]),
                 expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
+        FileFindingKind kind = expected.RotationCaSha256.Contains(found.Sha256) ? FileFindingKind.Certificate : FileFindingKind.Ca;
         return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256
-            ? findings.Append(new(FileFindingKind.Ca, Rule, "differs from the CA in the staging folder"))
+            ? findings.Append(new(kind, Rule, "differs from the CA in the staging folder"))
             : findings;
     }
 
