@@ -12,6 +12,9 @@ namespace EtcdHa.Core.Host;
 /// </summary>
 internal static partial class EtcdLog
 {
+    /// <summary>Older errors in the log of a running etcd are unlikely to explain its current state.</summary>
+    public static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
+
     private const int MaximumLines = 2;
 
     // A script that prints the last lines of etcd's two newest container log files. The older file is included because a container that has
@@ -31,6 +34,15 @@ internal static partial class EtcdLog
     // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
     private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
+
+    // Fragments of the messages with which etcd panics on damaged data. A full disk and missing permissions also cause panics, so a panic
+    // alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
+    private static readonly string[] DamageMessages =
+    [
+        "snapshot file doesn't exist", "crc mismatch", "invalid database", "checksum error", "file size too small", "freepages:",
+        "invalid freelist page", "already freed", "Page expected to be", "invalid page type", "unexpected type/flags",
+        "panic: runtime error", "fatal error: fault",
+    ];
 
     private enum Level
     {
@@ -58,6 +70,17 @@ internal static partial class EtcdLog
         }
     }
 
+    /// <summary>Returns a query for whether the member's etcd panics on its data.</summary>
+    public static HostQuery<bool> DamageQuery(EtcdTopology topology, EtcdMember member)
+    {
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        HostQuery<string> all = Query(topology, member), recent = Query(topology, member, Recent);
+        return new("", answer => answer.Of(etcd) is { MayRun: true } host && ReportsDamage(answer.Of(host.HasExited ? all : recent)))
+        {
+            Needs = [etcd, all],
+        };
+    }
+
     /// <summary>
     /// Returns the lines of etcd's container log that were written at or after the given time. The time of a line is the timestamp that the
     /// container runtime added.
@@ -82,7 +105,11 @@ internal static partial class EtcdLog
     }
 
     /// <summary>Whether messages from <see cref="LastErrors"/> say that the member's data is lost or unusable.</summary>
-    public static bool ReportsDataLoss(string errors) => DataLossMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
+    public static bool ReportsDataLoss(string errors)
+        => DataLossMessages.Any(words => errors.Contains(words, StringComparison.Ordinal)) || ReportsDamage(errors);
+
+    /// <summary>Whether messages from <see cref="LastErrors"/> say that etcd cannot open the member's data because it is damaged.</summary>
+    public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
 
     private static string Unwrap(string line)
         => Cri().Match(line) is { Success: true } cri ? line[cri.Length..]

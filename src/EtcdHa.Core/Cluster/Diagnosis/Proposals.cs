@@ -199,7 +199,7 @@ internal sealed class Proposals(StatusFacts facts)
 
     /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
     public InspectedHost[] BlockingRestore()
-        => RestoreRule.Recoverable(Topology, facts.OwnHosts, h => h.Stored);
+        => RestoreRule.Recoverable(Topology, facts.OwnHosts.Where(h => !facts.IsDamaged(h.Member)), h => h.Stored);
 
     /// <summary>
     /// Checks whether all other voters are healthy. etcd adds a member only while every voter is connected (server/etcdserver:

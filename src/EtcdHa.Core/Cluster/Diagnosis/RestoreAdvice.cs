@@ -63,7 +63,8 @@ internal static class RestoreAdvice
 
     // A single member needs no new hosts, so it is the fastest way out when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
-        => Survivors(advice.Facts).Where(_ => !advice.Commands.CanLock).OrderByDescending(h => Position(advice.Facts, h)).Take(1)
+        => Survivors(advice.Facts).Where(_ => !advice.Commands.CanLock)
+            .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(h => Position(advice.Facts, h)).Take(1)
             .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
@@ -73,23 +74,30 @@ internal static class RestoreAdvice
     private static IEnumerable<Proposal> Restores(Advice advice)
     {
         StatusFacts facts = advice.Facts;
+        InspectedHost[] survivors = [.. Survivors(facts).OrderByDescending(h => Position(facts, h))];
         (Proposal Restore, DataPosition? Position)[] sources =
         [
-            .. Survivors(facts).Select(h => (OfMember(advice, h.Member), facts.DetailsOf(h.Member).Position)),
+            .. survivors.Where(h => !facts.IsDamaged(h.Member))
+                .Select(h => (OfMember(advice, h.Member), facts.DetailsOf(h.Member).Position)),
             .. facts.Snapshots.Where(s => RestoreRule.WhyForeign(s, facts.Topology) is null)
                 .Select(s => (OfSnapshot(advice, s), (DataPosition?)DataPosition.Of(s))),
         ];
-        long? newest = sources.Max(s => s.Position?.Revision);
-        return sources.Length == 0 ? OfEarlierAddresses(advice).DefaultIfEmpty(OfUnknownSnapshot(advice))
+        long? newest = sources.Select(s => s.Position).Concat(survivors.Select(h => facts.DetailsOf(h.Member).Position))
+            .Max(position => position?.Revision);
+        IEnumerable<Proposal> intact = sources.Length == 0 ? OfEarlierAddresses(advice).DefaultIfEmpty(OfUnknownSnapshot(advice))
             : sources.OrderByDescending(s => (s.Position?.Revision, s.Position?.Index))
                 .Select(s => s.Restore with { DataLoss = s.Restore.DataLoss + RevisionRange(s.Position?.Revision, newest) });
+
+        // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
+        return intact.Concat(survivors.Where(h => facts.IsDamaged(h.Member)).Select(
+            h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")));
     }
 
     private static Proposal OfMember(Advice advice, EtcdMember survivor)
         => advice.Commands.Restore($"Restore the cluster from the data of {survivor}.", FromMember, survivor.Name) with
         {
             Members = [survivor],
-            DataLoss = advice.Facts.DetailsOf(survivor).Position is null
+            DataLoss = advice.Facts.DetailsOf(survivor).Position is null || advice.Facts.IsDamaged(survivor)
                 ? "possibly all data, because the member's database cannot be read"
                 : "writes that had not reached this member",
         };

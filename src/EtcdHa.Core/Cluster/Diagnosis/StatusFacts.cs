@@ -185,6 +185,9 @@ internal sealed record StatusFacts
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
 
+    /// <summary>Checks whether etcd panics on the member's data.</summary>
+    public bool IsDamaged(EtcdMember member) => EtcdLog.ReportsDamage(DetailsOf(member).Log);
+
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && Cluster.RoleOf(host) == HostRole.Foreign;
 
     /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>

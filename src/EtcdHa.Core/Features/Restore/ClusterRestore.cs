@@ -426,7 +426,14 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // is needed because the cluster may have regained its quorum while the snapshot to restore was being uploaded.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
+        // The kubelet deletes the log that shows the damage when this restore stops a member.
+        RestoreState now = state with
+        {
+            Hosts = (await ObserveHostsAsync(cancellationToken)).ToDictionary(
+                host => host.Key,
+                host => host.Value.MayRun ? host.Value
+                    : host.Value with { IsDamaged = state.Hosts.GetValueOrDefault(host.Key)?.IsDamaged == true }),
+        };
         await Checks.RequireQuorumLostAsync(now, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
         if (running.Length > 0)

@@ -45,7 +45,8 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
         // restore is not needed. An interrupted rollback has stopped the members on purpose.
         EtcdMember[] able = RestoreRule.Recoverable(
-            context.Topology, state.ToStop.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Stored);
+            context.Topology, state.ToStop.Where(m => !state.IsRestored(m) && !state.Hosts[m.Name].IsDamaged),
+            m => state.Hosts[m.Name].Stored);
         if (QuorumRule.IsMajority(able.Length, Math.Max(context.Topology.Members.Count, state.SurvivorVoters))
             && !(request.RollsBack && state.IsResumed))
         {

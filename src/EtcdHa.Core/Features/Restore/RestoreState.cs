@@ -25,6 +25,9 @@ internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark,
     /// <summary>The size of the member's database file in bytes; null if there is none.</summary>
     public long? DatabaseFileSize { get; init; }
 
+    /// <summary>Whether etcd panics on the host's data.</summary>
+    public bool IsDamaged { get; init; }
+
     public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
 
     public StoredData Stored => new(
@@ -36,6 +39,7 @@ internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark,
         HostQuery<RestoreRecord?> mark = RestoreRecord.Query(topology);
         HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
         HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
+        HostQuery<bool> damage = EtcdLog.DamageQuery(topology, member);
         string space = PreflightFunctions.Nearest + $$"""
             folder={{PosixShell.Quote(RestoreRecord.Folder(topology))}} used=0
             if [ -f "$folder/mark" ]; then used=$(du -sk -- "$folder" | cut -f1); fi
@@ -45,9 +49,10 @@ internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark,
         {
             FreeBytes = long.TryParse(answer.Value("restore-space"), CultureInfo.InvariantCulture, out long free) ? free : null,
             DatabaseFileSize = answer.Of(size),
+            IsDamaged = answer.Of(damage),
         })
         {
-            Needs = [data, mark, state, size, KubeletFacts.Query],
+            Needs = [data, mark, state, size, damage, KubeletFacts.Query],
         };
     }
 }

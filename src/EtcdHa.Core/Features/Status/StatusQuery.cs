@@ -23,9 +23,6 @@ namespace EtcdHa.Core.Features.Status;
 /// </summary>
 internal sealed class StatusQuery : IAsyncDisposable
 {
-    // Older errors in the log of a running etcd are unlikely to explain its current state.
-    private static readonly TimeSpan RecentLog = TimeSpan.FromMinutes(1);
-
     private readonly ConcurrentDictionary<string, HostDetails> _details = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _hostErrors = new(StringComparer.Ordinal);
     private readonly EtcdTopology _topology;
@@ -201,7 +198,7 @@ internal sealed class StatusQuery : IAsyncDisposable
             return false;
         }
 
-        TimeSpan? maxAge = host.Etcd.HasExited ? null : RecentLog;
+        TimeSpan? maxAge = host.Etcd.HasExited ? null : EtcdLog.Recent;
         _details[member.Name] = _details[member.Name] with
         {
             HasExitedWithEditedManifest = host.Etcd.HasExited && _topology.ManagedBy == EtcdManager.EtcdHa
