@@ -118,7 +118,8 @@ internal static class CertificateFindings
 
     // During a CA rotation, the CA file holds the old and the new CA. The one that expires last counts.
     private static IEnumerable<Placed> OnHosts(StatusFacts facts) =>
-        from host in facts.Cluster.Members
+        from host in facts.Cluster.Hosts
+        where facts.Cluster.RoleOf(host) is HostRole.Member or HostRole.Unknown
         from file in host.Certificates
         let notAfter = file.Key == KubeadmCertificates.CaName ? file.Value.Documents.Max(d => d?.NotAfter) : file.Value.Document?.NotAfter
         where notAfter is not null

@@ -32,7 +32,14 @@ internal static class MemberStatuses
         bool isLogRelevant = host is null || NextStartRule.OtherDirectory(view.Quorum.Topology, host) is null;
         EtcdMemberState state = StateOf(member, entry, host, data, isLogRelevant ? log : "");
         EtcdHostException? danger = null;
-        if (member is not null && host is not null)
+
+        // A service without --data-dir keeps its data in a folder of its own name, which the topology cannot express.
+        if (view.Quorum.Topology.ManagedBy == EtcdManager.Systemd && host?.Own.Any(p => p.HoldsOtherData) == true)
+        {
+            state = state == EtcdMemberState.DataLost ? EtcdMemberState.Unknown : state;
+            data = EtcdDataOwner.Unknown;
+        }
+        else if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
             bool works = state is EtcdMemberState.Healthy or EtcdMemberState.CatchingUp;

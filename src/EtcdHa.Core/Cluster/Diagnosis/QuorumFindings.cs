@@ -21,16 +21,20 @@ internal static class QuorumFindings
     public static EtcdFinding? OfInstallation(Advice advice)
     {
         StatusFacts facts = advice.Facts;
+        InspectedHost[] running = [.. facts.Cluster.Hosts.Where(h => h.Etcd.Own.Count > 0)];
         if (facts.Cluster.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null
             || facts.Cluster.Hosts.Any(h => facts.Cluster.RoleOf(h) is HostRole.Leftover or HostRole.Foreign)
+            || running.Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.Cluster.RoleOf(h) == HostRole.Unknown)
             || facts.Health.Any(h => h.ClusterId is not null && facts.Cluster.ClusterId is null))
         {
             return null;
         }
 
         Proposal install = advice.Commands.OnCluster("Install the cluster.", "Install-EtcdCluster", ClusterOperation.Install);
+        string evidence = running.Length == 0 ? "the cluster is not installed"
+            : $"the installation is unfinished: etcd runs on {Proposals.Names(running.Select(h => h.Member))}, but has never had a quorum";
         return facts.Cluster.Hosts.Count == facts.Topology.Members.Count
-            ? advice.Finding(NotInstalled, Critical, null, "the cluster is not installed", install)
+            ? advice.Finding(NotInstalled, Critical, null, evidence, install)
             : advice.Finding(
                 NotInstalled, Critical, null, "no member responds, and the topology has no cluster ID",
                 install.If(EtcdActionCondition.NotInstalled, "If the cluster has never been installed"));

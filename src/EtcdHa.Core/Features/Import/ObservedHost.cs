@@ -68,7 +68,18 @@ internal sealed record ObservedHost(
 
     public string DatabasePath => HostDatabase.PathOf(WithDataDirectory);
 
-    private EtcdTopology WithDataDirectory => Unknown with { DataDirectory = Settings["data-dir"] ?? Unknown.DataDirectory };
+    private EtcdTopology WithDataDirectory => Unknown with
+    {
+        // etcd's default is NAME.etcd. Like any relative path, it starts at the working directory (server/etcdmain/etcd.go).
+        DataDirectory = (Settings["data-dir"] ?? $"{Settings["name"] ?? "default"}.etcd") switch
+        {
+            ['/', ..] and var absolute => absolute,
+            var relative => WorkingDirectory is null ? Unknown.DataDirectory : $"{WorkingDirectory}/{relative}",
+        },
+    };
+
+    /// <summary>The working directory of an etcd that runs as a service; null for a static pod.</summary>
+    private string? WorkingDirectory { get; init; }
 
     /// <summary>The tool that manages etcd on this host.</summary>
     public EtcdManager ManagedBy { get; init; }
@@ -196,6 +207,7 @@ internal sealed record ObservedHost(
         return running is not [{ } etcd, ..] ? throw NotRunning(session) : new(session.HostName, "", etcd.Settings, null, null)
         {
             ManagedBy = EtcdManager.Systemd,
+            WorkingDirectory = $"/proc/{etcd.Id}/cwd",
             Service = await session.QueryAsync(ServiceSettings.Query(etcd), cancellationToken),
             Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
                 : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
