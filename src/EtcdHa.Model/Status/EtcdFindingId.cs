@@ -12,6 +12,9 @@ public enum EtcdFindingId
     /// <summary>The cluster has no quorum.</summary>
     QuorumLost,
 
+    /// <summary>Several hosts each serve a cluster of their own, as after a restore by hand without the cluster flags.</summary>
+    SeparateClusters,
+
     /// <summary>EtcdHa could not determine whether the cluster has a quorum.</summary>
     QuorumUnknown,
 

@@ -20,6 +20,12 @@ internal static class ClusterDiagnosis
             return [notInstalled, .. MemberFindings.Unreachable(advice), .. NotCheckedFindings.Of(advice)];
         }
 
+        if (facts.ServesSeparateClusters)
+        {
+            EtcdFinding separate = QuorumFindings.OfSeparateClusters(advice);
+            return [.. AccessFindings.OfLocks(advice, [separate]), separate, .. NotCheckedFindings.Of(advice)];
+        }
+
         EtcdFinding[] unfinished = [.. UnfinishedFindings.OfRestore(advice), .. UnfinishedFindings.OfMemberChange(advice)];
         EtcdFinding[] findings =
         [
@@ -60,7 +66,7 @@ internal static class ClusterDiagnosis
     }
 
     public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
-        => findings.Any(f => f.Id == EtcdFindingId.QuorumLost) ? EtcdClusterState.NoQuorum
+        => findings.Any(f => f.Id is EtcdFindingId.QuorumLost or EtcdFindingId.SeparateClusters) ? EtcdClusterState.NoQuorum
             : !facts.HasQuorum ? EtcdClusterState.Unknown
             : findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical })
                 ? EtcdClusterState.AtRisk

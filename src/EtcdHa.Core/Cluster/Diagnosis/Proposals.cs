@@ -172,13 +172,15 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal Restore(string description, string parameter, object source)
     {
         EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
+        bool rollsBack = facts.ServesSeparateClusters;
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
-            Request = new(ClusterOperation.Restore, [.. Topology.Members.Except(lost)]),
-            IsPossible = HasCa && CanLock && facts.RespondingClusterId is null && BlockingRestore().Length == 0
+            Request = new(ClusterOperation.Restore, [.. Topology.Members.Except(lost)]) { RollsBack = rollsBack },
+            IsPossible = HasCa && CanLock && (facts.RespondingClusterId is null || rollsBack) && BlockingRestore().Length == 0
                 && !NextStartRule.Refusals(facts.View, Topology.Members.Except(lost), NextStartRule.WithNewManifest).Any(),
         };
+        restore = rollsBack ? restore.With("Rollback", true) : restore;
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
     }
 

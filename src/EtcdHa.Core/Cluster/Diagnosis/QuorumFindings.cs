@@ -40,6 +40,17 @@ internal static class QuorumFindings
                 install.If(EtcdActionCondition.NotInstalled, "If the cluster has never been installed"));
     }
 
+    public static EtcdFinding OfSeparateClusters(Advice advice)
+    {
+        EtcdMember[] members = [.. advice.Facts.Cluster.SeparateClusters.Select(h => h.Member)];
+        return advice.Finding(
+            SeparateClusters, Critical, null,
+            $"{Proposals.Names(members)} each run a separate cluster, as after 'etcdutl snapshot restore' without --initial-cluster. "
+                + "A write to one of them does not reach the others",
+            RestoreAdvice.Of(advice).Append(Proposals.Manual(
+                "If these clusters have accepted writes that you need, first save each one with 'etcdctl snapshot save'.", members)));
+    }
+
     public static IEnumerable<EtcdFinding> OfFaultTolerance(Advice advice)
     {
         EtcdQuorum quorum = advice.Facts.Quorum;

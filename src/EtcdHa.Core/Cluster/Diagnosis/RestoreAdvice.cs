@@ -77,7 +77,8 @@ internal static class RestoreAdvice
         InspectedHost[] survivors = [.. Survivors(facts).OrderByDescending(h => Position(facts, h))];
         (Proposal Restore, DataPosition? Position)[] sources =
         [
-            .. survivors.Where(h => !facts.IsDamaged(h.Member))
+            // A rollback, which separate clusters need, takes only snapshots.
+            .. survivors.Where(h => !facts.IsDamaged(h.Member) && !facts.ServesSeparateClusters)
                 .Select(h => (OfMember(advice, h.Member), facts.DetailsOf(h.Member).Position)),
             .. facts.Snapshots.Where(s => RestoreRule.WhyForeign(s, facts.Topology) is null)
                 .Select(s => (OfSnapshot(advice, s), (DataPosition?)DataPosition.Of(s))),
@@ -86,11 +87,19 @@ internal static class RestoreAdvice
             .Max(position => position?.Revision);
         IEnumerable<Proposal> intact = sources.Length == 0 ? OfEarlierAddresses(advice).DefaultIfEmpty(OfUnknownSnapshot(advice))
             : sources.OrderByDescending(s => (s.Position?.Revision, s.Position?.Index))
-                .Select(s => s.Restore with { DataLoss = s.Restore.DataLoss + RevisionRange(s.Position?.Revision, newest) });
+                .Select(s => WithLoss(s.Restore, s.Position?.Revision));
 
         // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
-        return intact.Concat(survivors.Where(h => facts.IsDamaged(h.Member)).Select(
+        return intact.Concat(survivors.Where(h => facts.IsDamaged(h.Member) && !facts.ServesSeparateClusters).Select(
             h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")));
+
+        Proposal WithLoss(Proposal restore, long? revision)
+        {
+            restore = restore with { DataLoss = restore.DataLoss + RevisionRange(revision, newest) };
+            return facts.ServesSeparateClusters && survivors.Any(h => !(facts.DetailsOf(h.Member).Position?.Revision <= revision))
+                ? restore.If(EtcdActionCondition.DataIsUnwanted, "If the newer writes of the separate clusters are not needed")
+                : restore;
+        }
     }
 
     private static Proposal OfMember(Advice advice, EtcdMember survivor)

@@ -9,7 +9,7 @@ internal static class Runbooks
     {
         NotInstalled => "Install",
         LocalStateStale => "TakeOverCluster",
-        QuorumLost or QuorumUnknown or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
+        QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",

@@ -91,6 +91,10 @@ internal sealed record StatusFacts
     /// <summary>Whether every host appears to belong to another cluster, although its etcd has the member name in the topology.</summary>
     public bool AreAllForeignWithOwnNames => Topology.Members.All(m => IsForeign(m) && HostOf(m)!.Etcd.Settings?["name"] == m.Name);
 
+    /// <summary>Whether the topology's cluster has no quorum, and its hosts serve separate clusters instead.</summary>
+    public bool ServesSeparateClusters
+        => RespondingClusterId is not null && RespondingClusterId != Cluster.ClusterId && Cluster.SeparateClusters.Count > 0;
+
     /// <summary>Whether the operator asked not to log in to the hosts.</summary>
     public bool AreHostsSkipped { get; init; }
 

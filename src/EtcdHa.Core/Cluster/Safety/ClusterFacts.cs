@@ -103,6 +103,21 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 
+    /// <summary>
+    /// The hosts that each have a cluster of their own, as after a restore by hand without <c>--initial-cluster</c>. Without any flags, all
+    /// hosts get the same member ID and cluster ID. With only the host's own name and URL, each host gets another cluster ID.
+    /// </summary>
+    public IReadOnlyList<InspectedHost> SeparateClusters
+    {
+        get
+        {
+            InspectedHost[] others = [.. Hosts.Where(h => h.IsInstalled && RoleOf(h) == HostRole.Leftover)];
+            bool haveSameIds = others.DistinctBy(h => h.Etcd.DataIds).Count() == 1;
+            bool haveOwnClusterIds = others.DistinctBy(h => h.ClusterId).Count() == Topology.Members.Count;
+            return others.Length > 1 && (haveSameIds || haveOwnClusterIds) ? others : [];
+        }
+    }
+
     /// <summary>The hosts that have no etcd data, or whose data belongs to no current member of the cluster.</summary>
     public IEnumerable<InspectedHost> WithoutData => Hosts.Where(h => RoleOf(h) switch
     {

@@ -78,7 +78,7 @@ internal static class FreshnessRule
         // The cluster that has a quorum is the current one, however many of the topology's hosts have other data.
         bool isCurrent = newer is not null && (facts.RunningClusterId is { } running ? running == newer.Key
             : newer.Count() >= facts.Quorum || !facts.Members.Any());
-        return isCurrent && !UnfinishedRule.IsRestoring(facts)
+        return isCurrent && !UnfinishedRule.IsRestoring(facts) && facts.SeparateClusters.Count == 0
             ? $"the hosts have cluster ID {newer!.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
             : null;
     }

@@ -23,7 +23,8 @@ internal static class RestoreRule
     public static T[] Recoverable<T>(EtcdTopology topology, IEnumerable<T> hosts, Func<T, StoredData> dataOf)
     {
         return hosts.Where(host => CanStart(dataOf(host))).GroupBy(host => dataOf(host).Ids!.Value.ClusterId)
-            .FirstOrDefault(group => QuorumRule.IsMajority(group.Count(), topology.Members.Count))?.ToArray() ?? [];
+            .FirstOrDefault(group => QuorumRule.IsMajority(group.DistinctBy(host => dataOf(host).Ids).Count(), topology.Members.Count))
+            ?.ToArray() ?? [];
 
         bool CanStart(StoredData data) => data.Ids is { } ids
             && (data.Restore is not { } restore || (restore.HasStarted && data.IsInstalled)
