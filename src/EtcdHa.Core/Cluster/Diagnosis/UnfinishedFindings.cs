@@ -18,6 +18,14 @@ internal static partial class UnfinishedFindings
         StatusFacts facts = advice.Facts;
         if (!UnfinishedRule.IsRestoring(facts.Cluster))
         {
+            if (UnfinishedRule.WithFinishedRestore(facts.Cluster) is { Count: > 0 } hosts)
+            {
+                yield return advice.Finding(
+                    RestoreUnfinished, Info, null,
+                    $"{Proposals.Names(hosts.Select(h => h.Member))} still have the working files of a restore. The next command that "
+                        + "changes the cluster deletes them");
+            }
+
             yield break;
         }
 
@@ -26,9 +34,11 @@ internal static partial class UnfinishedFindings
         string? snapshot = facts.Snapshots.FirstOrDefault(s => s.Sha256 == source)?.Path;
         EtcdMember[] unreachable = [.. facts.Unreachable];
 
-        // Running the restore again with the same source resumes it. Any other source starts a new restore.
-        IEnumerable<Proposal> restores = RestoreAdvice.Of(advice)
-            .OrderByDescending(p => p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
+        // Running the restore again with the same source resumes it. Until it has replaced data, it may have been abandoned long ago, and
+        // the source that loses the least comes first.
+        bool hasReplacedData = marked.Any(h => RestoreRule.IsRestored(facts.Topology, h.Stored));
+        IEnumerable<Proposal> restores = RestoreAdvice.Of(advice).OrderByDescending(
+            p => hasReplacedData && p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
         yield return advice.Finding(
             RestoreUnfinished, Critical, null, $"a restore is unfinished on {Proposals.Names(marked.Select(h => h.Member))}",
             unreachable.Length > 0 ? restores.Prepend(Proposals.Reconnect(unreachable)) : restores);

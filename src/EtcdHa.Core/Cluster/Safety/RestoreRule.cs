@@ -26,10 +26,13 @@ internal static class RestoreRule
             .FirstOrDefault(group => QuorumRule.IsMajority(group.DistinctBy(host => dataOf(host).Ids).Count(), topology.Members.Count))
             ?.ToArray() ?? [];
 
-        bool CanStart(StoredData data) => data.Ids is { } ids
-            && (data.Restore is not { } restore || (restore.HasStarted && data.IsInstalled)
-            || ids.ClusterId != EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null }));
+        bool CanStart(StoredData data)
+            => data.Ids is not null && (!IsRestored(topology, data) || data is { Restore.HasStarted: true, IsInstalled: true });
     }
+
+    /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>
+    public static bool IsRestored(EtcdTopology topology, StoredData data) => data is { Ids: { } ids, Restore: { } restore }
+        && ids.ClusterId == EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null });
 
     /// <summary>
     /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another

@@ -76,7 +76,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
         }
 
-        state = await WithManifestsAsync(await WithSizesAsync(Resumed(state) ?? state, cancellationToken), cancellationToken);
+        if (Resumed(state) is { } resumed && !await HasPassedRevisionAsync(resumed, cancellationToken))
+        {
+            state = resumed;
+        }
+
+        state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
         return state with
         {
             IsLive = request.RollsBack && state.Pending.Length > 0
@@ -458,14 +463,22 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
-            ?? RestoreRevisions.After(await NewestKnownAsync(), context.Clock.GetUtcNow());
+            ?? RestoreRevisions.After(await NewestKnownAsync(state, state.Members, cancellationToken), context.Clock.GetUtcNow());
+    }
 
-        async Task<long> NewestKnownAsync()
-        {
-            DataPosition?[] found = await Task.WhenAll(state.Members.Where(m => state.Hosts[m.Name].Data.HasMember)
-                .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));
-            return found.Append(state.Source.Content is { } content ? DataPosition.Of(content) : null).Max(p => p?.Revision) ?? 0;
-        }
+    // Another restore may have come after the interrupted one. Resuming would then reuse revisions that clients have seen.
+    private async Task<bool> HasPassedRevisionAsync(RestoreState resumed, CancellationToken cancellationToken)
+    {
+        EtcdMember[] old = [.. resumed.Members.Where(m => !resumed.IsRestored(m))];
+        long? first = resumed.Members.Min(m => resumed.MarkOf(m)?.Revisions.First);
+        return await NewestKnownAsync(resumed, old, cancellationToken) >= first;
+    }
+
+    private async Task<long> NewestKnownAsync(RestoreState state, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        DataPosition?[] found = await Task.WhenAll(members.Where(m => state.Hosts[m.Name].Data.HasMember)
+            .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));
+        return found.Append(state.Source.Content is { } content ? DataPosition.Of(content) : null).Max(p => p?.Revision) ?? 0;
     }
 
     // Clears the etcd alarms that the restored cluster inherited from the snapshot. The alarms belong to old members that no longer exist.

@@ -264,6 +264,108 @@ public sealed class FindingTests
         Assert.Matches("Repair-EtcdMember '.*' -Member infra2$", error.RecommendedAction);
     }
 
+    [Fact]
+    public void A_topology_without_the_encryption_of_the_hosts_is_refreshed_and_not_registered()
+    {
+        EtcdBackupScheduleSettings plain = new() { Copy = new() { Command = "rclone copy \"$BACKUP_DIR\" offsite:etcd" } };
+        EtcdBackupScheduleSettings encrypted = plain with { Copy = plain.Copy! with { EncryptionCertificate = "certificate" } };
+        StatusFacts facts = WithHosts(Healthy, h => h with { AppliedSettings = new(HasCaKey: true, encrypted) });
+        EtcdTopology stale = facts.Topology with { BackupSchedule = plain };
+        facts = new(facts.View, facts.Cluster with { Topology = stale, Staged = facts.Cluster.Staged with { Topology = stale } })
+        {
+            Details = facts.Details,
+            Comparison = facts.Comparison,
+            Schedule = new() { Topology = stale, Time = ModelFacts.Now, Hosts = [new(stale.Members[1], EtcdBackupScheduleState.Missing, "no timer")] },
+        };
+
+        Assert.Equal("Import-EtcdCluster", Assert.Single(ClusterStatus.Of(facts).NextSteps).Cmdlet);
+    }
+
+    // https://github.com/kubernetes/kubernetes/issues/88574
+    [Theory]
+    [InlineData("failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)", true)]
+    [InlineData("panic: freepages: failed to get all reachable pages (page 17: multiple references)", true)]
+    [InlineData("panic: assertion failed: Page expected to be: 5, but self identifies as 0", true)]
+    [InlineData("failed to open database: invalid database", true)]
+    [InlineData("failed to open database: open /var/lib/etcd/member/snap/db: permission denied", false)]
+    [InlineData("failed to commit tx: write /var/lib/etcd/member/snap/db: no space left on device", false)]
+    public void Members_that_panic_on_their_data_are_restored_from_a_backup(string log, bool isDamaged)
+    {
+        ModelHost exited = Up with { Pod = Pod.Exited };
+        StatusFacts facts = ModelFacts.Of(new([exited, exited, exited]));
+
+        EtcdAction first = ClusterStatus.Of(facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { Log = log }) }).NextSteps[0];
+
+        Assert.Equal(isDamaged ? "Restore-EtcdCluster" : "Start-EtcdMember", first.Cmdlet);
+        Assert.Equal(isDamaged ? facts.Snapshots[0].Path : null, first.Parameters.GetValueOrDefault("SnapshotPath"));
+    }
+
+    // Without --data-dir, etcd keeps its data in its working directory. https://github.com/kubernetes-retired/etcdadm/issues/379
+    [Fact]
+    public void A_service_with_an_expired_certificate_and_its_data_elsewhere_is_not_called_uninstalled()
+    {
+        DateTimeOffset issued = ModelFacts.Now.AddDays(-2);
+        StatusFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
+        {
+            Etcd = h.Etcd with { Manifest = null, DataIds = null, Own = [h.Etcd.Own[0] with { HoldsData = false, HoldsOtherData = true }] },
+            Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates)
+            {
+                [KubeadmCertificates.ServerName] = new(Make.Leaf(Make.Authority(), Make.Profile(KubeadmCertificates.ServerName, h.Member), issued, TimeSpan.FromDays(1)).Pem, issued),
+            },
+        });
+
+        IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+
+        Assert.DoesNotContain(findings, f => f.Id is NotInstalled or MemberDataLost or MemberDataUnavailable);
+        Wording.Mentions(findings.First(f => f.Id == CertificateExpired).Evidence, KubeadmCertificates.ServerName);
+    }
+
+    [Fact]
+    public void An_installation_whose_members_run_without_a_first_quorum_is_called_unfinished()
+    {
+        EtcdFinding finding = ClusterDiagnosis.Of(WithoutClusterId(EtcdManager.EtcdHa, h => h))[0];
+
+        Wording.Mentions(finding.Evidence, "infra0, infra1, infra2");
+        Assert.Equal("Install-EtcdCluster", Assert.Single(finding.Actions).Cmdlet);
+    }
+
+    // https://github.com/kubernetes/kubeadm/issues/2641
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Members_that_were_each_restored_by_hand_are_separate_clusters_and_are_rolled_back(bool haveSameIds)
+    {
+        // The members respond with another cluster ID than the topology's.
+        StatusFacts facts = ModelFacts.Of(
+            new([Up, Up, Up], Workstation: Workstation.OldClusterId),
+            h => h with { Etcd = h.Etcd with { DataIds = haveSameIds ? h.Etcd.DataIds!.Value with { MemberId = 1 } : new(h.Etcd.DataIds!.Value.MemberId, h.Etcd.DataIds.Value.MemberId) } });
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        Assert.Equal((NoQuorum, SeparateClusters), (status.State, Assert.Single(status.Findings, f => f.IsProblem).Id));
+        EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet.Length > 0);
+        Assert.Equal((facts.Snapshots[0].Path, true), (restore.Parameters["SnapshotPath"], restore.Parameters["Rollback"]));
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, restore.Condition);
+    }
+
+    [Fact]
+    public void An_abandoned_restore_is_reported_while_the_cluster_is_healthy()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up], Unfinished.RestorePrepared)));
+
+        Assert.Equal(Ok, status.State);
+        Assert.Contains(status.Findings, f => f.Id == RestoreUnfinished);
+    }
+
+    [Fact]
+    public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
+        facts = WithHosts(facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Sha256} for id by image" } });
+
+        Assert.Equal("infra0", ClusterStatus.Of(facts).NextSteps[0].Parameters.GetValueOrDefault("FromMember"));
+    }
+
     private static EtcdFinding Problem(StatusFacts facts, EtcdClusterState expected)
     {
         EtcdClusterStatus status = ClusterStatus.Of(facts);
@@ -284,11 +386,22 @@ public sealed class FindingTests
         };
 
     private static StatusFacts WithLastHost(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
-        => new(facts.View, facts.Cluster with { Hosts = [.. facts.Cluster.Hosts.SkipLast(1), change(facts.Cluster.Hosts[^1])] })
+        => WithHosts(facts, host => host == facts.Cluster.Hosts[^1] ? change(host) : host);
+
+    private static StatusFacts WithHosts(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
+        => new(facts.View, facts.Cluster with { Hosts = [.. facts.Cluster.Hosts.Select(change)] })
         {
             Details = facts.Details,
             Comparison = facts.Comparison,
+            Snapshots = facts.Snapshots,
         };
+
+    // etcd runs on all hosts, but no member responds.
+    private static StatusFacts WithoutClusterId(EtcdManager manager, Func<InspectedHost, InspectedHost> change)
+    {
+        EtcdTopology topology = Healthy.Topology with { ClusterId = null, ManagedBy = manager };
+        return new(StatusQuery.NotQueried(topology, "no answer"), Healthy.Cluster with { Topology = topology, Hosts = [.. Healthy.Cluster.Hosts.Select(change)] });
+    }
 
     private static HostEtcd WithManifest(HostEtcd host, string old, string replacement)
     {

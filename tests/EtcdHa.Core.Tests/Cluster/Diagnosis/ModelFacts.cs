@@ -30,7 +30,9 @@ internal static class ModelFacts
     private static readonly ConcurrentDictionary<(int, Data), EtcdTopology> Topologies = new();
     private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation), InspectedHost> Hosts = new();
 
-    public static StatusFacts Of(ModelCluster model)
+    /// <param name="model">The true state.</param>
+    /// <param name="change">Changes each host in a way that the model cannot express.</param>
+    public static StatusFacts Of(ModelCluster model, Func<InspectedHost, InspectedHost>? change = null)
     {
         EtcdTopology topology = TopologyOf(model.Hosts.Length, model.Expected);
         int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
@@ -43,7 +45,7 @@ internal static class ModelFacts
             Leaves = model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves,
         };
         ClusterView view = ViewOf(model, topology);
-        return new(view, new(topology, staged, [.. reachable.Select(i => HostOf(model, i))], Now))
+        return new(view, new(topology, staged, [.. reachable.Select(i => HostOf(model, i)).Select(change ?? (host => host))], Now))
         {
             IsThroughSsh = true,
             Details = reachable.ToDictionary(i => Members[i].Name, i => new HostDetails
