@@ -13,5 +13,6 @@ global using FreshnessRule = rules::EtcdHa.Core.Cluster.Safety.FreshnessRule;
 global using HostIdentityRule = rules::EtcdHa.Core.Cluster.Safety.HostIdentityRule;
 global using HostRole = rules::EtcdHa.Core.Cluster.Safety.HostRole;
 global using InspectedHost = rules::EtcdHa.Core.Cluster.Safety.InspectedHost;
+global using RestoreRule = rules::EtcdHa.Core.Cluster.Safety.RestoreRule;
 global using SafetyRules = rules::EtcdHa.Core.Cluster.Safety.SafetyRules;
 global using UnfinishedRule = rules::EtcdHa.Core.Cluster.Safety.UnfinishedRule;

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 
@@ -33,6 +34,29 @@ internal static class RestoreRule
     /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>
     public static bool IsRestored(EtcdTopology topology, StoredData data) => data is { Ids: { } ids, Restore: { } restore }
         && ids.ClusterId == EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null });
+
+    /// <summary>Checks whether a host that a restore leaves still has a member of the cluster, from before or after any restore.</summary>
+    /// <param name="cas">The CA files that the cluster is known to have had.</param>
+    /// <returns>Null if the host has the member's name, and nothing else can be compared.</returns>
+    public static bool? HasOldMember(InspectedHost host, EtcdTopology original, IReadOnlyList<PlacedCertificate> cas)
+    {
+        if (host.ClusterId is { } id && id == original.ClusterId)
+        {
+            return true;
+        }
+
+        if (host.Etcd.Settings is not { } settings || settings["name"] != host.Member.Name)
+        {
+            return false;
+        }
+
+        if (EtcdIds.AreUnique(original) && settings[MemberArguments.InitialClusterToken] == original.InitialClusterToken)
+        {
+            return true;
+        }
+
+        return host.Ca is { } ca && cas.Count > 0 ? cas.Any(ca.Overlaps) : null;
+    }
 
     /// <summary>
     /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another

@@ -30,6 +30,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
+    private OldHosts? _oldHosts;
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
     private long _verifiedRevision;
@@ -84,6 +85,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
         return state with
         {
+            // A host that is gone costs a timeout, so the old hosts are inspected only once.
+            OldHosts = state.Pending.Length == 0 ? OldHosts.None
+                : _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken),
             IsLive = request.RollsBack && state.Pending.Length > 0
                 && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
             WithoutCertificates = ca.IsStaged

@@ -14,10 +14,6 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     // etcd preallocates two files of 64 MB for its write-ahead log.
     private const long LogBytes = 128 << 20;
 
-    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
-
-    private Task? _originalIsGone;
-
     /// <summary>Returns the state of the cluster whose data is replaced; null if it cannot be queried for lack of certificates.</summary>
     public async Task<EtcdQuorum?> ObserveQuorumAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -59,14 +55,6 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
             throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
         }
     }
-
-    /// <summary>Checks that no member still runs on a host that the restore replaces. Two clusters would otherwise serve clients.</summary>
-    /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>.</exception>
-    public Task RequireOriginalGoneAsync(CancellationToken cancellationToken) => _originalIsGone ??= request is
-    { IsCopy: false, Original: { } original }
-        ? Task.WhenAll(original.Members.Where(old => context.Topology.Members.All(m => m.Address != old.Address))
-            .Select(old => RequireGoneAsync(original, old, cancellationToken)))
-        : Task.CompletedTask;
 
     /// <summary>Checks the etcd version, the quota, the restore tool and the disk space.</summary>
     /// <exception cref="EtcdHaException"><c>SnapshotVersionTooNew</c>, <c>RestoreQuotaExceeded</c>, <c>RevisionBumpUnsupported</c>,
@@ -123,33 +111,6 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
         {
             return null;
-        }
-    }
-
-    // Queries the old host over SSH and through etcd's API, because a new workstation may be able to use only one of them.
-    private async Task RequireGoneAsync(EtcdTopology original, EtcdMember old, CancellationToken cancellationToken)
-    {
-        EtcdMember host = old with { Name = old.Address };
-        Task<HostEtcd?> overSsh = context.Hosts.TryQueryAsync(host, HostEtcd.Query(original, old), ProbeTime, cancellationToken);
-        string? responding = await ClusterIdAsync();
-        string? running = await overSsh is { MayRun: true, DataIds: { } ids } ? EtcdIds.Hex(ids.ClusterId) : null;
-        await context.Hosts.CloseAsync(host);
-        if (responding is not null || (running is not null && running == (original.ClusterId ?? running)))
-        {
-            throw new EtcdClusterException(EtcdError.RestoreOriginalRunning, original, $"{old} still runs on {old.Address}");
-        }
-
-        async Task<string?> ClusterIdAsync()
-        {
-            try
-            {
-                return !context.Staging.HasCertificates ? null
-                    : (await context.Etcd.CheckAsync(original with { Members = [old] }, cancellationToken))[0].ClusterId;
-            }
-            catch (EtcdCertificateException)
-            {
-                return null;
-            }
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => state.IsLive
                         ? QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, token)
                         : Restore.Checks.RequireQuorumLostAsync(state, token),
-                    Restore.Checks.RequireOriginalGoneAsync,
+                    token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => _apiServers.RequireOriginalGoneAsync(token),
                 ],
@@ -66,8 +66,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             // data would be left running alone and would bootstrap a new, empty cluster.
             new("disable-empty-members", "Prevent members that have no data from starting")
             {
-                Pending = Change.On(empty, Stop),
-                Apply = token => Restore.StopAsync(state, empty, token),
+                Pending = Change.On([.. empty, .. state.OldHosts.Empty], Stop),
+                Apply = token => Restore.StopAsync(state, [.. empty, .. state.OldHosts.Empty], token),
             },
             new Phase("stop-survivor", $"Stop all members. Stop member {state.Source.Survivor} last, and keep its database for the restore")
             {

@@ -79,6 +79,8 @@ internal sealed record RestoreState(
     /// <summary>The members that leave the cluster. They are stopped if their hosts can be reached, and keep their data.</summary>
     public IReadOnlyList<EtcdMember> Dropped { get; init; } = [];
 
+    public OldHosts OldHosts { get; init; } = OldHosts.None;
+
     /// <summary>The members that need new certificates.</summary>
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 

@@ -138,7 +138,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     /// <summary>
     /// New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member
-    /// still runs at its old address.
+    /// still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string[] Address { get; set; } = [];

@@ -220,6 +220,96 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.Equal(expected, error is null ? null : Assert.IsType<EtcdClusterException>(error).ErrorId);
     }
 
+    [Fact]
+    public async Task The_plan_shows_the_commands_that_a_topology_from_a_backup_would_install()
+    {
+        const string Command = "curl -T \"$BACKUP_DIR\"/*.db https://example.com";
+        await BuildAsync();
+        Cluster.Topology = Cluster.Topology with
+        {
+            BackupSchedule = new() { Copy = new() { Command = Command } },
+            Patches = [new(EtcdPatchType.Strategic, """{"spec":{"initContainers":[{"name":"x","image":"x","command":["planted"]}]}}""")],
+        };
+        StagedTopology.Write(Cluster.Topology, Cluster.StagingPath);
+        string plan = "";
+
+        await using EtcdClusterClient health = Health(Cluster.Hosts);
+        RestoreRequest request = Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" } };
+        await Runner.RunAsync(Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), DeclineAsync, Token);
+
+        Wording.Mentions(plan, Command, "without encryption", "planted");
+
+        Task<bool> DeclineAsync(string text)
+        {
+            plan = text;
+            return Task.FromResult(false);
+        }
+    }
+
+    [Fact]
+    public async Task A_host_that_has_only_the_old_CA_of_an_unfinished_rotation_gets_both()
+    {
+        await BuildAsync();
+        var folder = new StagingFolder(Cluster.StagingPath);
+        var rotation = new StagedRotation(folder);
+        await rotation.BeginAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
+        rotation.Enter(EtcdCaRotationPhase.TrustBoth, Cluster.Topology);
+
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+
+        Assert.All(Hosts, host => Assert.Equal(File.ReadAllText(folder.CaCertificatePath), host.Read("/etc/kubernetes/pki/etcd/ca.crt")));
+    }
+
+    // The operator moves members with -Address, or edits the topology. The staging folder then still lists the old hosts.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_wiped_host_that_the_restore_leaves_is_disabled_before_the_survivor_stops(bool isEdited)
+    {
+        await BuildAsync(members: 3);
+        EtcdTopology smaller = Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2)] };
+        RestoreRequest request = new($"{smaller}") { Survivor = "infra0", Original = isEdited ? null : Cluster.Topology };
+        Hosts[2].Install("mv", $"case $* in *{MemberSteps.ManifestPath}*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+        Hosts[0].Write(RestoreFails, "");
+
+        Assert.Equal("disable-empty-members", FailedPhase(await RestoreAsync(request, smaller)));
+        Assert.True(HasManifest(Hosts[0]));
+
+        Hosts[2].Uninstall("mv");
+        Assert.Equal("build-data", FailedPhase(await RestoreAsync(request, smaller)));
+        Assert.DoesNotContain(Hosts, HasManifest);
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_starts_again_if_the_cluster_has_passed_its_planned_revision()
+    {
+        await BuildAsync();
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+        RestoreRequest source = Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true };
+        Hosts[1].Write(RestoreFails, "");
+        await RestoreAsync(source);
+        File.Delete(Hosts[1][RestoreFails]);
+
+        // The survivor's database is beyond revision 2, as after another restore in the meantime.
+        string path = RestoreRecord.Folder(Cluster.Topology) + "/mark";
+        string[] mark = Hosts[0].Read(path).Split('|');
+        Array.ForEach(Hosts, host => host.Write(path, $"{mark[0]}|{mark[1]}|1|2\n"));
+
+        Assert.NotEqual(mark[0], (await RestoreAsync(source)).Topology.InitialClusterToken);
+    }
+
+    [Fact]
+    public async Task Data_on_which_etcd_panics_does_not_count_toward_a_recoverable_quorum()
+    {
+        await BuildAsync();
+        Hosts[1].WriteWal(Cluster.Topology, Cluster.Topology.Members[1]);
+        await RequireRefusedAsync("QuorumRecoverable", Survivor);
+        Hosts[1].Write("/run/etcd.log", "panic: freepages: failed to get all reachable pages\n");
+        Hosts[1].Install("find", "case $* in */var/log/pods*) echo /run/etcd.log ;; *) exec /usr/bin/find \"$@\" ;; esac");
+
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _sockets.ForEach(socket => socket.Dispose());
@@ -239,9 +329,9 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.All(Hosts, host => Assert.Equal((true, false), (HasManifest(host), Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)]))));
     }
 
-    private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true)
+    private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true, int members = 2)
     {
-        _cluster = await TestCluster.CreateAsync(2);
+        _cluster = await TestCluster.CreateAsync(members);
 
         // Preflight requires free ports, and all tests share this machine's network.
         EtcdTopology topology = Cluster.Topology with { ClientPort = 10379, PeerPort = 10380, MetricsPort = 10381 };
@@ -294,12 +384,13 @@ public sealed class RestoreRunTests : IAsyncDisposable
             """);
     }
 
-    private async Task<EtcdOperation> RestoreAsync(RestoreRequest request)
+    private async Task<EtcdOperation> RestoreAsync(RestoreRequest request, EtcdTopology? topology = null)
     {
         await using ClusterHosts hosts = Cluster.Connections();
         await using EtcdClusterClient health = Health(hosts);
         ClusterContext context = Cluster.Context(hosts, health) with
         {
+            Topology = topology ?? Cluster.Topology,
             Settings = new() { StabilityPeriod = TimeSpan.Zero },
             Events = new() { Warning = _warnings.Enqueue, PhaseEnded = WriteLogs },
         };

@@ -1,0 +1,105 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>The hosts that the cluster had before a restore, and that the restored cluster does not use.</summary>
+/// <param name="Running">The members that may still serve the old data.</param>
+/// <param name="Empty">The hosts that have the cluster's manifest but no data, named by their addresses. Only the members with data keep
+/// them from bootstrapping an empty cluster.</param>
+internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList<EtcdMember> Empty)
+{
+    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+
+    private enum State
+    {
+        Gone,
+        Empty,
+        Running,
+    }
+
+    public static OldHosts None { get; } = new([], []);
+
+    /// <summary>Inspects the old hosts. A host that does not answer counts as gone. Changes nothing.</summary>
+    public static async Task<OldHosts> FindAsync(ClusterContext context, RestoreRequest request, CancellationToken cancellationToken)
+    {
+        if (request.IsCopy)
+        {
+            return None;
+        }
+
+        // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
+        EtcdTopology original = request.Original ?? context.Topology;
+        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
+        IEnumerable<EtcdMember> earlier = staged is not null && StagedTopology.IsSameCluster(staged, original) ? staged.Members : [];
+        EtcdMember[] left = [.. original.Members.Concat(earlier).ExceptBy(context.Topology.Members.Select(m => m.Address), m => m.Address)];
+        PlacedCertificate[] cas = left.Length == 0 ? [] : [.. KnownCas(context, request)];
+        State[] states = await Task.WhenAll(left.Select(old => InspectAsync(context, original, old, cas, cancellationToken)));
+        return new(
+            [.. left.Where((_, i) => states[i] == State.Running)], [.. left.Where((_, i) => states[i] == State.Empty).Select(ByAddress)]);
+    }
+
+    /// <summary>Checks that no old member still runs. Two clusters would otherwise serve clients.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>.</exception>
+    public void RequireNoneRunning(EtcdTopology topology)
+    {
+        if (Running is [{ } old, ..])
+        {
+            throw new EtcdClusterException(EtcdError.RestoreOriginalRunning, topology, $"{old} still runs on {old.Address}");
+        }
+    }
+
+    // The member's name now belongs to its new host.
+    private static EtcdMember ByAddress(EtcdMember old) => old with { Name = old.Address };
+
+    private static IEnumerable<PlacedCertificate> KnownCas(ClusterContext context, RestoreRequest request)
+    {
+        string? saved = request is { SnapshotPath: { } path, MayBeForeign: false } ? new BackupFiles(path).CaCertificatePath : null;
+        return new[] { context.Staging.CaCertificatePath, saved }.OfType<string>().Where(File.Exists)
+            .Select(file => new PlacedCertificate(WorkstationFile.Read(file), default));
+    }
+
+    // Queries the old host over SSH and through etcd's API, because a new workstation may be able to use only one of them.
+    private static async Task<State> InspectAsync(
+        ClusterContext context, EtcdTopology original, EtcdMember old, PlacedCertificate[] cas, CancellationToken cancellationToken)
+    {
+        Task<InspectedHost?> overSsh =
+            context.Hosts.TryQueryAsync(ByAddress(old), InspectedHost.Query(original, old), ProbeTime, cancellationToken);
+        bool responds = await RespondsAsync(context, original with { Members = [old] }, cancellationToken);
+        InspectedHost? host = await overSsh;
+        await context.Hosts.CloseAsync(ByAddress(old));
+        if (responds || host is not { Etcd.MayRun: true })
+        {
+            return responds ? State.Running : State.Gone;
+        }
+
+        bool? isOwn = RestoreRule.HasOldMember(host, original, cas);
+        if (host.ClusterId is not null && isOwn != false)
+        {
+            return State.Running;
+        }
+
+        if (isOwn != true && host.Etcd.Settings?["name"] == old.Name)
+        {
+            context.Events.Warning($"The old host {old.Address} has an etcd member named {old}, but not this cluster's ID or CA. It is "
+                + "left as it is. If that member belongs to this cluster, shut down its host before you restore.");
+        }
+
+        return isOwn == true ? State.Empty : State.Gone;
+    }
+
+    private static async Task<bool> RespondsAsync(ClusterContext context, EtcdTopology alone, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return context.Staging.HasCertificates && (await context.Etcd.CheckAsync(alone, cancellationToken))[0].ClusterId is not null;
+        }
+        catch (EtcdCertificateException)
+        {
+            return false;
+        }
+    }
+}
