@@ -102,6 +102,9 @@ public enum EtcdFindingId
     /// <summary>A certificate or key of a member or an API server is missing or invalid, or an API server's key is not protected.</summary>
     CertificateInvalid,
 
+    /// <summary>kubeadm's ClusterConfiguration has stacked etcd, or an endpoint that is not a member.</summary>
+    KubeadmConfigOutdated,
+
     /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>
     BackupMissing,
 

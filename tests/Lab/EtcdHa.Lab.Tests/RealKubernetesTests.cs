@@ -35,6 +35,11 @@ public sealed class RealKubernetesTests
             {
                 folder.Succeed("$backup = T | Backup-EtcdCluster -Path ./last");
                 controlPlane.Kubectl("create configmap newer-than-the-backup");
+
+                // In the backup, kubeadm's configuration still lists the removed member.
+                Assert.Contains(EtcdFindingId.KubeadmConfigOutdated, Findings());
+                folder.Succeed("T | Update-EtcdExternalConfig");
+                apiServer = controlPlane.ApiServerProcess();
                 MemberData.LoseHost(hosts[0], hosts[1], spare);
             });
             folder.Succeed("T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
@@ -42,8 +47,11 @@ public sealed class RealKubernetesTests
 
         Assert.NotEqual(apiServer, controlPlane.ApiServerProcess());
         Assert.DoesNotContain("newer-than-the-backup", KubernetesClient.CachedConfigMaps(controlPlane));
+        Assert.DoesNotContain(hosts[2].Address, controlPlane.Kubectl("get configmap kubeadm-config -n kube-system -o yaml"), StringComparison.Ordinal);
         await client.WithoutFailuresAsync("comparison", folder.RequireNoDrift);
         client.RequireNothingLost();
+
+        IEnumerable<EtcdFindingId> Findings() => folder.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>().Select(f => f.Id);
     }
 
     [LabFact]

@@ -48,6 +48,7 @@ internal static class ClusterDiagnosis
             .. UnfinishedFindings.OfCaRotation(advice),
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpiring),
             .. CertificateFindings.OfControlPlane(advice),
+            .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
             .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];

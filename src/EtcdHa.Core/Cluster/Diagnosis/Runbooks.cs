@@ -14,6 +14,7 @@ internal static class Runbooks
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",
         MemberChangeUnfinished or MemberNotJoined or MemberNotInCluster or MemberNotInTopology => "AddRemoveMember",
+        KubeadmConfigOutdated => "AddRemoveMember",
         MemberUnreachable or MemberDataLost or HostInOtherCluster or DataInconsistent => "ReplaceHost",
         MemberStopped or MemberDataUnavailable => "HostMaintenance",
         AlarmActive or DatabaseNearQuota or DiskSpaceLow => "DatabaseFullDefrag",

@@ -46,6 +46,11 @@ internal sealed record HostDetails
 /// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
 internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null);
 
+/// <summary>The etcd section of the kubeadm-config ConfigMap.</summary>
+/// <param name="OutdatedEndpoints">Empty for stacked etcd; null if the endpoints are up to date or unknown.</param>
+/// <param name="Failure">Why the ConfigMap could not be read. Null if it was read.</param>
+internal sealed record KubeadmConfigCheck(IReadOnlyList<string>? OutdatedEndpoints, string? Failure = null);
+
 /// <summary>Whether at least one of two members can reach the other on the peer port.</summary>
 /// <param name="IsConnected">Null if the connection could not be tested.</param>
 internal sealed record PeerLink(EtcdMember One, EtcdMember Other, bool? IsConnected);
@@ -123,6 +128,9 @@ internal sealed record StatusFacts
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
+    /// <summary>Null if no control plane host was inspected, or if kubeadm manages none that uses the members.</summary>
+    public KubeadmConfigCheck? KubeadmConfig { get; init; }
 
     /// <summary>The state of the scheduled backups; null if there is no schedule or the hosts were not queried.</summary>
     public EtcdBackupSchedule? Schedule { get; init; }

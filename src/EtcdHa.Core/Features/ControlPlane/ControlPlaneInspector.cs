@@ -71,6 +71,16 @@ internal static class ControlPlaneInspector
             await AddressesAsync(session, topology, servers, cancellationToken));
     }
 
+    /// <summary>
+    /// Checks whether kubeadm would configure an API server with stacked etcd, or with an endpoint that is not a member. A member that is
+    /// only missing from the endpoints does no harm.
+    /// </summary>
+    public static async Task<bool> IsOutdatedAsync(
+        HostSession session, EtcdTopology topology, KubeadmConfigMap config, CancellationToken cancellationToken)
+        => config.Endpoints.Count == 0
+            || (await InspectKubeadmConfigAsync(session, topology, config.Text, KubeadmConfigMap.Name, cancellationToken))
+                .Any(row => row.State is not (EtcdExternalState.Ok or EtcdExternalState.Missing));
+
     private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)
         => new() { Topology = topology, HostName = host, Source = source, Endpoint = "" };
 

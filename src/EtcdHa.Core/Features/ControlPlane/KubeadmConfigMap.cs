@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
@@ -38,6 +40,18 @@ internal sealed class KubeadmConfigMap
 
     /// <summary>The ClusterConfiguration from before a migration; null if none was saved.</summary>
     public string? PreviousText => (string?)_object["metadata"]?["annotations"]?[PreviousAnnotation];
+
+    /// <summary>The external etcd endpoints; empty if the configuration has stacked etcd.</summary>
+    public IReadOnlyList<string> Endpoints => ObservedExternalEtcd.Read(Text, Name).Endpoints;
+
+    /// <summary>Returns the ClusterConfiguration with the given external endpoints; null if it cannot be edited.</summary>
+    /// <param name="manifest">Supplies the certificate files, if the configuration still has stacked etcd.</param>
+    public string? WithEndpoints(IReadOnlyList<string> endpoints, ApiServerManifest manifest) => Endpoints.Count > 0
+        ? ObservedExternalEtcd.With(Text, Name, endpoints)
+        : KubeadmEtcdSection.WithExternal(
+            Text, endpoints, manifest[ApiServerManifest.CaFileFlag] ?? ExternalConfigWriter.DefaultCaFile,
+            manifest[ApiServerManifest.CertFileFlag] ?? ExternalConfigWriter.DefaultCertFile,
+            manifest[ApiServerManifest.KeyFileFlag] ?? ExternalConfigWriter.DefaultKeyFile);
 
     /// <summary>Returns a copy that saves <paramref name="text"/> in an annotation when it is written. Null removes it.</summary>
     public KubeadmConfigMap WithPreviousText(string? text)

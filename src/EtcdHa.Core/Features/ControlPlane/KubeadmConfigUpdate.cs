@@ -22,9 +22,15 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
             await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
-        _old = ObservedExternalEtcd.Read(found.Text, KubeadmConfigMap.Name).Endpoints;
-        _desired = rows.All(r => r.State == EtcdExternalState.Ok) ? found.Text
-            : ObservedExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());
+        _old = found.Endpoints;
+        if (rows.All(r => r.State == EtcdExternalState.Ok))
+        {
+            _desired = found.Text;
+        }
+        else if ((await session.QueryAsync(HostApiServer.Query, cancellationToken)).Manifest is { } manifest)
+        {
+            _desired = found.WithEndpoints(topology.ClientUrls(), manifest);
+        }
     }
 
     /// <summary>

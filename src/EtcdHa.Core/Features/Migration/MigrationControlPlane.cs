@@ -216,10 +216,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         return null;
     }
 
-    private bool IsSwitched(KubeadmConfigMap config) => EndpointsOf(config).Intersect(NewEndpoints).Any();
-
-    private static IReadOnlyList<string> EndpointsOf(KubeadmConfigMap config)
-        => ObservedExternalEtcd.Read(config.Text, KubeadmConfigMap.Name).Endpoints;
+    private bool IsSwitched(KubeadmConfigMap config) => config.Endpoints.Intersect(NewEndpoints).Any();
 
     private string Edit(KubeadmConfigMap config)
     {
@@ -230,15 +227,10 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                 $"Run 'kubectl edit {KubeadmConfigMap.Name}', and remove that argument.");
         }
 
-        ApiServerManifest manifest = _servers[0].Manifest;
         string? text = _isUndo && !IsSwitched(config) ? config.Text
             : _isUndo ? config.PreviousText is { } previous ? KubeadmEtcdSection.CopyFrom(previous, config.Text) : null
-            : EndpointsOf(config).SequenceEqual(NewEndpoints) ? config.Text
-            : EndpointsOf(config).Count > 0 ? ObservedExternalEtcd.With(config.Text, KubeadmConfigMap.Name, NewEndpoints)
-            : KubeadmEtcdSection.WithExternal(
-                config.Text, NewEndpoints, manifest[ApiServerManifest.CaFileFlag] ?? ExternalConfigWriter.DefaultCaFile,
-                manifest[ApiServerManifest.CertFileFlag] ?? ExternalConfigWriter.DefaultCertFile,
-                manifest[ApiServerManifest.KeyFileFlag] ?? ExternalConfigWriter.DefaultKeyFile);
+            : config.Endpoints.SequenceEqual(NewEndpoints) ? config.Text
+            : config.WithEndpoints(NewEndpoints, _servers[0].Manifest);
         return text ?? throw MigrationErrors.Refused(
             Combined, "the etcd section of kubeadm's ClusterConfiguration cannot be edited automatically",
             $"Run 'kubectl edit {KubeadmConfigMap.Name}', and "

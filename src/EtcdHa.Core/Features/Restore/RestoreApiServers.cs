@@ -16,6 +16,8 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="open">Connects to a control plane host.</param>
 internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarget, CancellationToken, Task<ControlPlaneHost>> open)
 {
+    private static readonly TimeSpan KubectlTime = TimeSpan.FromSeconds(30);
+
     private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
@@ -40,6 +42,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         .. On(s => s.NeedsFiles, $"replace the etcd CA and client certificate in {Topology.ControlPlaneCertificatesDirectory}"),
         .. On(s => s.NeedsEndpoints, $"set --etcd-servers to {string.Join(',', Present.ClientUrls())}, also in {KubeadmConfigMap.Name}"),
         .. On(_ => true, "restart the API server"),
+        .. On(s => s is { HasAdminConfig: true, NeedsEndpoints: false }, $"update {KubeadmConfigMap.Name}, if it has outdated endpoints"),
     ];
 
     /// <summary>The message that tells the operator which Kubernetes components still have to be restarted after the etcd
@@ -112,9 +115,10 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         // server's cache would keep data from before the restore, which is worse than a short outage.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
-        if (_servers.FirstOrDefault(s => s.NeedsEndpoints && _restarted.Contains(s.HostName)) is { } updated)
+        Server[] restarted = [.. _servers.Where(s => _restarted.Contains(s.HostName))];
+        if ((Array.Find(restarted, s => s.HasAdminConfig) ?? Array.Find(restarted, s => s.NeedsEndpoints)) is { } server)
         {
-            await UpdateKubeadmConfigAsync(updated.Host.Session, cancellationToken);
+            await UpdateKubeadmConfigAsync(server, cancellationToken);
         }
 
         async Task ApplyAsync(Server server)
@@ -170,7 +174,10 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 return;
             }
 
-            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken));
+            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken))
+            {
+                HasAdminConfig = await host.Session.QueryAsync(KubeadmConfigMap.HasAdminConfig, cancellationToken),
+            };
         }
 
         if (host.ApiServer.Exists)
@@ -188,17 +195,24 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         return Ca is null || (found.TryGetValue(CaName, out PlacedCertificate? ca) && !ca.Overlaps(new(Ca, default)));
     }
 
-    // kubeadm would write the old endpoints into the manifest again at the next upgrade.
-    private async Task UpdateKubeadmConfigAsync(HostSession session, CancellationToken cancellationToken)
+    // kubeadm keeps its configuration in etcd, so the restore has brought back the endpoints from the time of the snapshot. kubeadm would
+    // write them into the manifest at the next upgrade.
+    private async Task UpdateKubeadmConfigAsync(Server server, CancellationToken cancellationToken)
     {
+        HostSession session = server.Host.Session;
         string why = "";
         try
         {
-            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
+            // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
+            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? KubectlTime : TimeSpan.Zero).UntilAsync(
+                () => session.QueryAsync(KubeadmConfigMap.Query, cancellationToken), config => config is not null, cancellationToken);
+            if (found is not null)
             {
                 var update = new KubeadmConfigUpdate(Present, context.StagingPath, session, found);
                 await update.ObserveAsync(cancellationToken);
-                if (await update.RunAsync(cancellationToken) is not null)
+                bool isDue = server.NeedsEndpoints
+                    || await ControlPlaneInspector.IsOutdatedAsync(session, Topology, found, cancellationToken);
+                if (!isDue || await update.RunAsync(cancellationToken) is not null)
                 {
                     return;
                 }
@@ -215,6 +229,8 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
 
     private sealed record Server(ControlPlaneHost Host, bool UsesMembers, bool NeedsEndpoints, bool NeedsFiles) : IApiServer
     {
+        public bool HasAdminConfig { get; init; }
+
         public string HostName => Host.Name;
 
         public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => Host.ApiServer.IsReadyAsync(cancellationToken);

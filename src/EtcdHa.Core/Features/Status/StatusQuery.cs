@@ -80,9 +80,12 @@ internal sealed class StatusQuery : IAsyncDisposable
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(first, limit.Token);
         Task<IReadOnlyList<EtcdEndpointHealth>> local = OrAsync(CheckFromHostsAsync(first, limit.Token), _ => []);
         Task<PeerLink[]> links = CheckLinksAsync(first, limit.Token);
+        Task<KubeadmConfigCheck?> kubeadm = checksAll && first.HasQuorum && _topology.ManagedBy == EtcdManager.EtcdHa
+            ? KubeadmConfigStatus.CheckAsync(_topology, _ssh, _options.MemberTimeout, limit.Token)
+            : Task.FromResult<KubeadmConfigCheck?>(null);
         await Task.WhenAll(
         [
-            history, comparison, local, links,
+            history, comparison, local, links, kubeadm,
             .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false)),
         ]);
         cancellationToken.ThrowIfCancellationRequested();
@@ -98,6 +101,7 @@ internal sealed class StatusQuery : IAsyncDisposable
             ForcingNewCluster = await forcing,
             CertificateNotAfter = await expiry,
             ControlPlane = await controlPlane,
+            KubeadmConfig = await kubeadm,
             Schedule = await schedule,
             Backups = _options.Backups,
             BackupFolder = _options.BackupFolder,

@@ -1,0 +1,55 @@
+using System.Text.Json;
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Host;
+
+namespace EtcdHa.Core.Tests.Features.Restore;
+
+/// <summary>A restore also rolls back what Kubernetes keeps in etcd about etcd and about its encryption keys.</summary>
+[Integration]
+public sealed class RestoredKubernetesTests
+{
+    private const string Stacked = """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        etcd:
+          local:
+            dataDir: /var/lib/etcd
+        kind: ClusterConfiguration
+
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_kubeadm_configuration_from_before_a_migration_gets_the_external_members()
+    {
+        await using TestHost host = await ControlPlaneAsync(Stacked);
+        EtcdTopology topology = Make.Topology();
+        var update = new KubeadmConfigUpdate(topology, "/staging", host.Session, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!);
+        Assert.Equal([], (await KubeadmConfigStatus.CheckAsync(host.Session, topology, Token))!.OutdatedEndpoints!);
+
+        await update.ObserveAsync(Token);
+        await update.RunAsync(Token);
+
+        Assert.Equal(new KubeadmConfigCheck(null), await KubeadmConfigStatus.CheckAsync(host.Session, topology, Token));
+        string text = (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!.Text;
+        Assert.Equal(["https://10.0.0.6:2379", "https://10.0.0.7:2379", "https://10.0.0.8:2379"], ObservedExternalEtcd.Read(text, "").Endpoints);
+        Assert.Contains("certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("local", text, StringComparison.Ordinal);
+    }
+
+    private static async Task<TestHost> ControlPlaneAsync(string configuration)
+    {
+        TestHost host = await TestHost.CreateAsync();
+        host.Write(HostApiServer.Path, ApiServerManifestTests.OfKubeadm);
+        host.Write("/etc/kubernetes/admin.conf", "");
+        host.Write("/run/configmap", JsonSerializer.Serialize(new { metadata = new { }, data = new { ClusterConfiguration = configuration } }));
+        host.Install("kubectl", "case $* in *replace*) cat > /run/configmap ;; *) cat /run/configmap ;; esac");
+        return host;
+    }
+}
