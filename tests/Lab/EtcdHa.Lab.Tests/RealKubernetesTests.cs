@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
@@ -99,6 +100,49 @@ public sealed class RealKubernetesTests
         static IEnumerable<string> ConfigMaps(LabHost server)
             => server.Kubectl("--tls-server-name kubernetes get configmaps --output jsonpath='{.items[*].metadata.name}'")
                 .Split(' ').Except(["kube-root-ca.crt"]);
+    }
+
+    [LabFact]
+    public void A_rollback_to_before_a_change_of_the_encryption_key_is_refused_and_can_be_undone_if_it_was_forced()
+    {
+        const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName infra0 -Rollback";
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
+        LabHost controlPlane = hosts[1];
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        InitControlPlane(folder, controlPlane);
+        EncryptWith("key1");
+        controlPlane.Kubectl("create secret generic old --from-literal=key=value");
+        folder.Succeed("T | Backup-EtcdCluster -Path ./backups");
+        controlPlane.Kubectl("delete secret old");
+        EncryptWith("key2");
+
+        Assert.Equal("RestoreEncryptionKeyMissing", folder.ErrorOf(Rollback));
+
+        ErrorRecord error = folder.Run($"{Rollback} -AllowMissingEncryptionKey -HealthTimeout 45").Errors[0];
+        Assert.Contains("[-]informer-sync failed", error.Exception.Message, StringComparison.Ordinal);
+        folder.Succeed(error.ErrorDetails.RecommendedAction.Split("To undo the rollback, run: ")[1]);
+        controlPlane.Kubectl("get secrets --all-namespaces");
+
+        void EncryptWith(string key)
+        {
+            controlPlane.Write($"/etc/kubernetes/pki/{key}.yaml", $$"""
+                apiVersion: apiserver.config.k8s.io/v1
+                kind: EncryptionConfiguration
+                resources:
+                - resources: [secrets]
+                  providers: [{ aescbc: { keys: [{ name: {{key}}, secret: {{Convert.ToBase64String(new byte[32])}} }] } }, { identity: {} }]
+                """);
+            controlPlane.Root(
+                $"""
+                cd /etc/kubernetes
+                sed -e /--encryption-provider-config/d -e '/^    - kube-apiserver$/a\    - --encryption-provider-config=/etc/kubernetes/pki/{key}.yaml' \
+                    manifests/kube-apiserver.yaml > kube-apiserver.yaml
+                mv kube-apiserver.yaml manifests/
+                until pgrep -ax kube-apiserver | grep -q {key}.yaml && kubectl --kubeconfig admin.conf get --raw /readyz; do sleep 1; done
+                """,
+                timeoutSec: 240);
+        }
     }
 
     [LabFact]

@@ -32,6 +32,7 @@ internal readonly ref struct EtcdEntry
                 }
 
                 Key = tag >> 3 == 1 ? record[..(int)number] : Key;
+                Value = tag >> 3 == 5 ? record[..(int)number] : Value;
                 record = record[(int)number..];
             }
         }
@@ -41,6 +42,8 @@ internal readonly ref struct EtcdEntry
 
     /// <summary>The key as an etcd client sees it, such as <c>/registry/pods/default/web</c>.</summary>
     public ReadOnlySpan<byte> Key { get; }
+
+    public ReadOnlySpan<byte> Value { get; }
 
     /// <summary>Whether this database entry records that an etcd key was deleted (a tombstone).</summary>
     public bool IsDeletion { get; }

@@ -79,6 +79,21 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
+    /// <summary>Returns the keys that are needed to decrypt the current values.</summary>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
+    public IReadOnlySet<EncryptionKey> EncryptionKeys()
+    {
+        HashSet<EncryptionKey> keys = [];
+        Read((number, revision, record) =>
+        {
+            if (!_outdated[number] && EncryptionKey.Of(new EtcdEntry(revision, record).Value) is { } key)
+            {
+                keys.Add(key);
+            }
+        });
+        return keys;
+    }
+
     // Finds the newest version of each etcd key in the snapshot, and stores the results in a hash table of two parallel arrays. The array
     // "hashes" holds the hash of each key. The array "newest" holds the position of the key's newest version in the snapshot, or -1 if the
     // key was deleted.

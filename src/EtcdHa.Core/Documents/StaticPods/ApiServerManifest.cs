@@ -25,6 +25,10 @@ internal sealed class ApiServerManifest
     /// <summary>The value of a flag (named without leading dashes), or null if it is not set. The last occurrence wins.</summary>
     public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
 
+    /// <summary>The path of the EncryptionConfiguration on the host; null if the API server encrypts nothing.</summary>
+    public string? EncryptionConfigPath => this["encryption-provider-config"] is { Length: > 0 } path
+        ? ObservedPod.Read(_text)?.Volumes.HostPath(path) ?? path : null;
+
     /// <summary>Parses the etcd settings from the text of an API server's static pod manifest.</summary>
     /// <returns>Null if no container in the manifest has <c>--etcd-servers</c>.</returns>
     public static ApiServerManifest? Read(string text)

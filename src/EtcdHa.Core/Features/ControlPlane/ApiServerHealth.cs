@@ -8,6 +8,9 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <summary>Checks an API server's /readyz endpoint. An API server is ready only while it can reach etcd.</summary>
 internal static class ApiServerHealth
 {
+    private const int MaxBodyLength = 16 << 10;
+    private const int MaxFailedChecks = 5;
+
     /// <summary>Checks whether an API server is ready, by requesting its /readyz endpoint.</summary>
     /// <param name="connect">Opens an SSH connection to the API server's host. The API server's certificate is not validated, because the
     /// request is sent from the API server's own host.</param>
@@ -37,6 +40,16 @@ internal static class ApiServerHealth
             if (status == "401")
             {
                 unauthorized?.Invoke();
+            }
+
+            if (status == "500")
+            {
+                // The body has one line for each check, such as "[-]informer-sync failed: reason withheld".
+                char[] body = new char[MaxBodyLength];
+                int length = await reader.ReadBlockAsync(body, limit.Token);
+                string[] failed =
+                    [.. new string(body, 0, length).Split('\n').Where(line => line.StartsWith("[-]", StringComparison.Ordinal))];
+                answer += failed.Length == 0 ? "" : $" ({RemoteText.LastDistinct(failed, MaxFailedChecks)})";
             }
 
             return status is "200" or "401" ? null : $"/readyz returned {answer ?? "nothing"}";

@@ -38,6 +38,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
 
+    /// <summary>The command that undoes a rollback; null if this run has saved no snapshot.</summary>
+    public string? UndoCommand => _undoSnapshot is null ? null : CommandText.For(
+        context.Topology, "Restore-EtcdCluster",
+        $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback");
+
     /// <summary>
     /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
     /// inspects the hosts.
@@ -136,9 +141,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task SaveUndoSnapshotAsync(CancellationToken cancellationToken)
     {
         _undoSnapshot = await SafetySnapshot.SaveAsync(context, null, cancellationToken, keep: request.SnapshotPath);
-        context.Events.Warning("To undo the rollback, run: " + CommandText.For(
-            context.Topology, "Restore-EtcdCluster",
-            $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"));
+        context.Events.Warning($"To undo the rollback, run: {UndoCommand}");
     }
 
     /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>

@@ -49,23 +49,23 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// restore.</summary>
     public string Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
+            : HasFailed ? "No API server has been restarted successfully. "
             : "No API server was restarted. Restart all API servers now. ")
         + "The other Kubernetes components also cache data from before the restore. On each control plane host, run "
         + "'sudo kill $(pidof kube-controller-manager kube-scheduler)'; the kubelet starts them again. Then run "
         + "'sudo systemctl restart kubelet' on every node, and restart operators and other controllers with 'kubectl rollout restart'.";
 
-    /// <summary>The error to report after <see cref="RestartAsync"/>; null if every API server was restarted.</summary>
-    public EtcdClusterException? Failure
+    /// <summary>Whether an API server could not be inspected or restarted.</summary>
+    public bool HasFailed => _failures.Count > 0;
+
+    /// <summary>Returns the error to report after <see cref="RestartAsync"/>, if <see cref="HasFailed"/>.</summary>
+    /// <param name="undo">The command that undoes the restore; null if there is none.</param>
+    public EtcdClusterException Failure(string? undo)
     {
-        get
-        {
-            string left = string.Join(", ", _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted));
-            string why = string.Join(" ", _failures.Select(f => f.Error.Message));
-            return _failures.Count == 0 ? null
-                : new EtcdClusterException(
-                    _failures[0].Error, EtcdError.RestoreApiServerRestartFailed, Topology, left, why)
-                { Subject = Topology };
-        }
+        string left = string.Join(", ", _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted));
+        string why = string.Join(" ", _failures.Select(f => f.Error.Message));
+        string advice = undo is null ? "Get-EtcdBackup lists other backups." : $"To undo the rollback, run: {undo}";
+        return new(_failures[0].Error, EtcdError.RestoreApiServerRestartFailed, Topology, left, why, advice) { Subject = Topology };
     }
 
     private EtcdTopology Topology => context.Topology;
@@ -85,6 +85,42 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 string endpoints = string.Join(", ", server.Host.ApiServer.Found.Manifest!.Servers);
                 throw new EtcdClusterException(
                     EtcdError.RestoreOriginalRunning, Topology, $"the API server on {server.HostName} is ready, and uses {endpoints}");
+            }
+        }
+    }
+
+    /// <summary>Checks that every API server can decrypt the restored data. Otherwise it cannot list Secrets.</summary>
+    /// <param name="mayLackKeys">Whether a missing key is only a warning.</param>
+    /// <exception cref="EtcdClusterException"><c>RestoreEncryptionKeyMissing</c>.</exception>
+    public async Task RequireEncryptionKeysAsync(RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
+    {
+        foreach (Server server in _servers)
+        {
+            if (server.Host.ApiServer.Found.Manifest is not { } manifest
+                || source.EncryptionKeys(cancellationToken) is not { Count: > 0 } keys)
+            {
+                continue;
+            }
+
+            EncryptionConfiguration? configured = manifest.EncryptionConfigPath is { } path
+                ? await server.Host.Session.QueryAsync(EncryptionConfiguration.Query(path), cancellationToken)
+                : EncryptionConfiguration.None;
+            if (configured is null)
+            {
+                context.Events.Warning($"The snapshot needs the encryption keys {string.Join(", ", keys)}. They were not checked on "
+                    + $"{server.HostName}, because {manifest.EncryptionConfigPath} does not exist there.");
+            }
+            else if (string.Join(", ", keys.Where(key => !configured.Has(key))) is { Length: > 0 } missing)
+            {
+                if (!mayLackKeys)
+                {
+                    throw new EtcdClusterException(EtcdError.RestoreEncryptionKeyMissing, source, missing, server.HostName)
+                    {
+                        Subject = Topology,
+                    };
+                }
+
+                context.Events.Warning($"The API server on {server.HostName} cannot decrypt the values that need {missing}.");
             }
         }
     }

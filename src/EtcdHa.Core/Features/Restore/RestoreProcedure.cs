@@ -50,6 +50,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => _apiServers.RequireOriginalGoneAsync(token),
+                    token => _apiServers.RequireEncryptionKeysAsync(state.Source, request.MayLackEncryptionKeys, token),
                 ],
                 Pending = Change.On(open, "pull the etcd image if it is missing"),
                 Apply = token => Restore.FindToolsAsync(state, token),
@@ -118,7 +119,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = _apiServers.Changes,
                 Apply = _apiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
-            }.When(_apiServers.Changes.Count > 0 || _apiServers.Failure is not null),
+            }.When(_apiServers.Changes.Count > 0 || _apiServers.HasFailed),
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
@@ -200,9 +201,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.
     private Task ReportApiServers()
     {
-        if (_apiServers.Failure is { } failure)
+        if (_apiServers.HasFailed)
         {
-            Context.Events.Incomplete(failure);
+            Context.Events.Incomplete(_apiServers.Failure(Restore.UndoCommand));
         }
 
         return Task.CompletedTask;

@@ -28,6 +28,9 @@ internal sealed record RestoreRequest(string ClusterName)
     /// </summary>
     public bool MayKeepRevision { get; init; }
 
+    /// <summary>Whether the restore accepts a snapshot that the API servers cannot decrypt completely.</summary>
+    public bool MayLackEncryptionKeys { get; init; }
+
     /// <summary>Whether the restore may replace the data of a cluster that has a quorum.</summary>
     public bool RollsBack { get; init; }
 

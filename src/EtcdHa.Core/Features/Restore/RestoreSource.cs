@@ -10,6 +10,8 @@ namespace EtcdHa.Core.Features.Restore;
 /// interrupted restore is resumed.</param>
 internal sealed record RestoreSource(string Id)
 {
+    private IReadOnlySet<EncryptionKey>? _encryptionKeys;
+
     /// <summary>
     /// The open file with the data to restore. When the data comes from a surviving member, this is null until that member's database has
     /// been downloaded.
@@ -77,6 +79,12 @@ internal sealed record RestoreSource(string Id)
             await (copy?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }
+
+    /// <summary>Returns the keys that the API servers need to decrypt the snapshot; empty for a survivor, whose data is current.</summary>
+    public IReadOnlySet<EncryptionKey> EncryptionKeys(CancellationToken cancellationToken)
+        => _encryptionKeys ??= Survivor is null && Content is { } content
+            ? new KeyHistory(File!, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken).EncryptionKeys()
+            : new HashSet<EncryptionKey>();
 
     /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";

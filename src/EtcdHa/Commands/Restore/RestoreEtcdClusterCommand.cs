@@ -21,7 +21,8 @@ namespace EtcdHa.Commands;
 /// creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath.
 /// Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</para>
 /// <para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the
-/// disk space. Snapshots may be compressed with gzip, zstd or zip.</para>
+/// disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed
+/// with gzip, zstd or zip.</para>
 /// <para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's
 /// etcd image. When all hosts have the restored data, the cmdlet
 /// stops the old members and renames their data directories. It then starts all members with a new initial-cluster-token.</para>
@@ -188,6 +189,13 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter AllowOldRevision { get; set; }
 
     /// <summary>
+    /// Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks.
+    /// Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.
+    /// </summary>
+    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    public SwitchParameter AllowMissingEncryptionKey { get; set; }
+
+    /// <summary>
     /// How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or
     /// 5m, or a number of seconds.
     /// </summary>
@@ -242,6 +250,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
             SkipsHashCheck = SkipHashCheck,
             MayBeForeign = AllowForeignSnapshot,
             MayKeepRevision = AllowOldRevision,
+            MayLackEncryptionKeys = AllowMissingEncryptionKey,
             RollsBack = Rollback,
             KeepsOnlySurvivor = SingleMember,
             IsCopy = CopyName is not null,

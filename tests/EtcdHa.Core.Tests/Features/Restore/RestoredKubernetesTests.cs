@@ -1,6 +1,7 @@
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
@@ -41,6 +42,22 @@ public sealed class RestoredKubernetesTests
         Assert.Equal(["https://10.0.0.6:2379", "https://10.0.0.7:2379", "https://10.0.0.8:2379"], ObservedExternalEtcd.Read(text, "").Endpoints);
         Assert.Contains("certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt", text, StringComparison.Ordinal);
         Assert.DoesNotContain("local", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("resources:\n- providers:\n  - aescbc:\n      keys:\n      - name: key2 # name: key1\n        secret: c2VjcmV0\n      # - name: key1\n")]
+    [InlineData("""{"resources": [{"providers": [{"aescbc": {"keys": [{"secret": "c2VjcmV0", "name": "key2"}]}}]}]}""")]
+    public async Task The_names_of_the_encryption_keys_are_read_without_the_keys(string text)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/etc/kubernetes/encryption.yaml", text);
+
+        EncryptionConfiguration found = (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
+
+        Assert.True(found.Has(EncryptionKey.Of("k8s:enc:aescbc:v1:key2:a:b"u8)!));
+        Assert.False(found.Has(EncryptionKey.Of("k8s:enc:aescbc:v1:key1:data"u8)!));
+        Assert.False(found.Has(EncryptionKey.Of("k8s:enc:secretbox:v1:key2:data"u8)!));
+        Assert.DoesNotContain(host.Traffic, call => call.Result?.Output.Span.IndexOf("c2VjcmV0"u8) >= 0);
     }
 
     private static async Task<TestHost> ControlPlaneAsync(string configuration)
