@@ -1,3 +1,5 @@
+using EtcdHa.Lab.Tests.Runbooks;
+
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>Real kubeadm and kubectl on a host of a <see cref="RealLab"/>.</summary>
@@ -16,11 +18,11 @@ internal static class ControlPlaneHost
         host.Root($"{Prepare}\nkubeadm init --config /root/kubeadm-config.yaml --skip-phases=addon {Ignored}", timeoutSec: 360);
     }
 
-    /// <summary>Runs <c>kubeadm join --control-plane</c>.</summary>
+    /// <summary>Runs <c>kubeadm join --control-plane</c>, with the commands of the migration runbook.</summary>
     public static void KubeadmJoin(this LabHost host, LabHost first)
     {
-        string key = first.Root("kubeadm init phase upload-certs --upload-certs --config /root/kubeadm-config.yaml | tail -n 1");
-        string join = first.Root($"kubeadm token create --print-join-command --certificate-key {key}");
+        string commands = new RunbookPage("migrate.md").Items().Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
+        string join = first.Root($"cd /root\n{commands}");
         host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
     }
 

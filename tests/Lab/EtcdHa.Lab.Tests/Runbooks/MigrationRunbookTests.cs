@@ -58,6 +58,11 @@ public sealed class MigrationRunbookTests : IDisposable
             """);
         Assert.Contains("--etcd-servers=https://10.0.0.6:2379,https://10.0.0.7:2379,https://10.0.0.8:2379", generated, StringComparison.Ordinal);
         Assert.DoesNotContain("--data-dir", generated, StringComparison.Ordinal);
+
+        // The lab has no further host, so the second node leaves and joins again.
+        _controlPlane[1].Root("kubeadm reset --force --skip-phases=remove-etcd-member", timeoutSec: 240);
+        _controlPlane[0].Kubectl($"delete node {_controlPlane[1].Root("hostname")}");
+        _controlPlane[1].KubeadmJoin(_controlPlane[0]);
     }
 
     [LabFact]
