@@ -19273,6 +19273,7 @@
       <maml:para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
       <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.</maml:para>
       <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
+      <maml:para>The cmdlet refuses if the hosts' schedule was changed from another workstation. It stops the copies or their encryption only if you specify an empty string for -CopyCommand or -EncryptionCertificatePath.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Backup and about_EtcdHa_OffsiteBackup.</maml:para>
     </maml:description>
@@ -21747,7 +21748,7 @@
       <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
-      <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
+      <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
       <maml:para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet stops the old members and renames their data directories. It then starts all members with a new initial-cluster-token.</maml:para>
       <maml:para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
       <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
@@ -21810,7 +21811,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21893,6 +21894,17 @@
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
             <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22071,7 +22083,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22154,6 +22166,17 @@
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
             <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22332,7 +22355,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22584,7 +22607,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address.</maml:para>
+          <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -22669,6 +22692,18 @@
         <maml:name>AllowOldRevision</maml:name>
         <maml:description>
           <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowMissingEncryptionKey</maml:name>
+        <maml:description>
+          <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
