@@ -35,13 +35,13 @@ internal static partial class EtcdLog
     private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
-    // Fragments of the messages with which etcd panics on damaged data. A full disk and missing permissions also cause panics, so a panic
-    // alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
+    // Fragments of the messages with which etcd panics on damaged data. A full disk, missing permissions and bugs also cause panics, so
+    // a panic alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
     private static readonly string[] DamageMessages =
     [
         "snapshot file doesn't exist", "crc mismatch", "invalid database", "checksum error", "file size too small", "freepages:",
         "invalid freelist page", "already freed", "Page expected to be", "invalid page type", "unexpected type/flags",
-        "panic: runtime error", "fatal error: fault",
+        "fatal error: fault",
     ];
 
     private enum Level

@@ -198,7 +198,8 @@ internal sealed record StatusFacts
     public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
-    public bool IsDamaged(EtcdMember member) => EtcdLog.ReportsDamage(DetailsOf(member).Log);
+    public bool IsDamaged(EtcdMember member) => EtcdLog.ReportsDamage(DetailsOf(member).Log)
+        || (HostOf(member) is { Restore.WasDamaged: true, IsInstalled: false } host && !RestoreRule.IsRestored(Topology, host.Stored));
 
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && Cluster.RoleOf(host) == HostRole.Foreign;
 

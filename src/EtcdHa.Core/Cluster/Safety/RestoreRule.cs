@@ -28,7 +28,9 @@ internal static class RestoreRule
             ?.ToArray() ?? [];
 
         bool CanStart(StoredData data)
-            => data.Ids is not null && (!IsRestored(topology, data) || data is { Restore.HasStarted: true, IsInstalled: true });
+            => data.Ids is not null && (IsRestored(topology, data)
+                ? data is { Restore.HasStarted: true, IsInstalled: true }
+                : data is not { Restore.WasDamaged: true, IsInstalled: false });
     }
 
     /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>

@@ -133,7 +133,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
         await ForEachAsync(
-            state, state.Pending, (_, _, restorer, token) => restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, token),
+            state, state.Pending,
+            (_, target, restorer, token)
+                => restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, state.Hosts[target.Member.Name].IsDamaged, token),
             cancellationToken);
     }
 
@@ -438,14 +440,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // is needed because the cluster may have regained its quorum while the snapshot to restore was being uploaded.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        // The kubelet deletes the log that shows the damage when this restore stops a member.
-        RestoreState now = state with
-        {
-            Hosts = (await ObserveHostsAsync(cancellationToken)).ToDictionary(
-                host => host.Key,
-                host => host.Value.MayRun ? host.Value
-                    : host.Value with { IsDamaged = state.Hosts.GetValueOrDefault(host.Key)?.IsDamaged == true }),
-        };
+        RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
         await Checks.RequireQuorumLostAsync(now, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
         if (running.Length > 0)

@@ -27,7 +27,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// the current restore. If a different restore left files in the folder, those files are deleted. If the folder already exists but was
     /// not created by EtcdHa, the existing folder is renamed first.
     /// </summary>
-    public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
+    public Task MarkAsync(string source, RestoreRevisions revisions, bool isDamaged, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
         $$"""
         mark={{PosixShell.Quote($"{Topology.InitialClusterToken}|{source}|{revisions.NewestKnown}|{revisions.First}")}}
@@ -39,6 +39,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             sync -- "$folder/mark.part"
             mv -T -- "$folder/mark.part" "$folder/mark"
         fi
+        {{(isDamaged ? ": >" : "rm -f --")}} "$folder/damaged"
 
         """,
         ShortTime, cancellationToken);

@@ -49,7 +49,7 @@ internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark,
         {
             FreeBytes = long.TryParse(answer.Value("restore-space"), CultureInfo.InvariantCulture, out long free) ? free : null,
             DatabaseFileSize = answer.Of(size),
-            IsDamaged = answer.Of(damage),
+            IsDamaged = answer.Of(damage) || (answer.Of(mark) is { WasDamaged: true } && !answer.Of(state).IsRunning),
         })
         {
             Needs = [data, mark, state, size, damage, KubeletFacts.Query],

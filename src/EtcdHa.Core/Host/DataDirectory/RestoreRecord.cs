@@ -17,6 +17,9 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <param name="IsReady">Whether the member's restored data has been fully built, and only has to be moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
+    /// <summary>Whether etcd panicked on the old data. The kubelet deletes the log that shows this when the member is stopped.</summary>
+    public bool WasDamaged { get; init; }
+
     /// <summary>
     /// Returns the path of the folder on the host in which a restore builds the new data. The folder is inside etcd's data directory, so
     /// that a rename can move the new data into place.
@@ -40,11 +43,15 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
         if [ -f "$folder/mark" ]; then
             there() { if [ -e "$folder/$1" ]; then echo yes; fi; }
             printf 'restore|%s|%s|%s|%s\n' "$(cat -- "$folder/mark")" "$(there started)" "$(there snapshot.db)" "$(there data/member)"
+            printf 'restore-damaged|%s\n' "$(there damaged)"
         fi
         """.ReplaceLineEndings("\n"),
         answer => answer.Rows("restore", 7).FirstOrDefault() is [var token, var source, var from, var to, var started, var file, var data]
             && long.TryParse(from, CultureInfo.InvariantCulture, out long newest)
             && long.TryParse(to, CultureInfo.InvariantCulture, out long first)
             ? new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
+            {
+                WasDamaged = answer.Value("restore-damaged") == "yes",
+            }
             : null);
 }

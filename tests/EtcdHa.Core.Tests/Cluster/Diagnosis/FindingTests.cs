@@ -288,6 +288,7 @@ public sealed class FindingTests
     [InlineData("panic: assertion failed: Page expected to be: 5, but self identifies as 0", true)]
     [InlineData("failed to open database: invalid database", true)]
     [InlineData("failed to open database: open /var/lib/etcd/member/snap/db: permission denied", false)]
+    [InlineData("panic: runtime error: invalid memory address or nil pointer dereference", false)]
     [InlineData("failed to commit tx: write /var/lib/etcd/member/snap/db: no space left on device", false)]
     public void Members_that_panic_on_their_data_are_restored_from_a_backup(string log, bool isDamaged)
     {

@@ -43,7 +43,7 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Folder + "/backup.db", "precious");
 
-        await On(host).MarkAsync("source", new(7, 900), Token);
+        await On(host).MarkAsync("source", new(7, 900), isDamaged: false, Token);
 
         Assert.Equal("precious", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "restore.2*")) + "/backup.db", Token));
         Assert.Equal("new|source|7|900\n", host.Read(Folder + "/mark"));
@@ -54,7 +54,7 @@ public sealed class DataRestorerTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("infra0", new(7, 900), Token);
+        await restorer.MarkAsync("infra0", new(7, 900), isDamaged: false, Token);
         await restorer.DeleteStaleFilesAsync(Of("then"), Token);
         host.Write(Folder + "/snapshot.db", "then");
         host.Write(Folder + "/data/member/snap/db", "made of it");
@@ -82,7 +82,7 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/snap/db", "new");
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("source", new(7, 900), Token);
+        await restorer.MarkAsync("source", new(7, 900), isDamaged: false, Token);
         await RestoreRecord.RemoveFolderAsync(host.Session, Topology, Token);
 
         await restorer.MarkStartedAsync(Token);

@@ -306,7 +306,12 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await RequireRefusedAsync("QuorumRecoverable", Survivor);
         Hosts[1].Write("/run/etcd.log", "panic: freepages: failed to get all reachable pages\n");
         Hosts[1].Install("find", "case $* in */var/log/pods*) echo /run/etcd.log ;; *) exec /usr/bin/find \"$@\" ;; esac");
+        Hosts[0].Write(RestoreFails, "");
+        Assert.Equal("build-data", FailedPhase(await RestoreAsync(Survivor)));
 
+        // The members are stopped now, and the kubelet has deleted their logs.
+        Hosts[1].Uninstall("find");
+        File.Delete(Hosts[0][RestoreFails]);
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
     }
 
