@@ -47,7 +47,7 @@ internal static class QuorumFindings
             SeparateClusters, Critical, null,
             $"{Proposals.Names(members)} each run a separate cluster, as after 'etcdutl snapshot restore' without --initial-cluster. "
                 + "A write to one of them does not reach the others",
-            RestoreAdvice.Of(advice).Append(Proposals.Manual(
+            RestoreAdvice.Of(advice).Prepend(Proposals.Manual(
                 "If these clusters have accepted writes that you need, first save each one with 'etcdctl snapshot save'.", members)));
     }
 

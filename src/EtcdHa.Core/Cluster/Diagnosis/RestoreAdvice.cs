@@ -96,8 +96,10 @@ internal static class RestoreAdvice
         Proposal WithLoss(Proposal restore, long? revision)
         {
             restore = restore with { DataLoss = restore.DataLoss + RevisionRange(revision, newest) };
-            return facts.ServesSeparateClusters && survivors.Any(h => !(facts.DetailsOf(h.Member).Position?.Revision <= revision))
-                ? restore.If(EtcdActionCondition.DataIsUnwanted, "If the newer writes of the separate clusters are not needed")
+
+            // The histories of separate clusters have diverged, so even a snapshot with a higher revision can lack their writes.
+            return facts.ServesSeparateClusters
+                ? restore.If(EtcdActionCondition.DataIsUnwanted, "If the writes to the separate clusters are saved or not needed")
                 : restore;
         }
     }

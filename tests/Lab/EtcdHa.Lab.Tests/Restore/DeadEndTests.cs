@@ -72,7 +72,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
         EtcdClusterStatus status = LabClock.Poll(90, Status, isDiagnosed);
         Assert.True(isDiagnosed(status), status.Reason);
 
-        folder.Succeed(status.NextSteps[0].Command);
+        folder.Succeed(status.NextSteps.First(step => step.Command.Length > 0).Command);
 
         Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
         folder.RequireNoDrift();
