@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Certificates;
@@ -71,9 +72,20 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         bool responds = await RespondsAsync(context, original with { Members = [old] }, cancellationToken);
         InspectedHost? host = await overSsh;
         await context.Hosts.CloseAsync(ByAddress(old));
-        if (responds || host is not { Etcd.MayRun: true })
+        if (responds)
         {
-            return responds ? State.Running : State.Gone;
+            return State.Running;
+        }
+
+        if (host is null)
+        {
+            context.Events.Warning($"The old host {old.Address} could not be inspected over SSH. If it is running or can return, remove "
+                + $"{MemberSteps.ManifestPath} there before you restore. Old hosts without data can start a second, empty cluster.");
+        }
+
+        if (host is not { Etcd.MayRun: true })
+        {
+            return State.Gone;
         }
 
         bool? isOwn = RestoreRule.HasOldMember(host, original, cas);
