@@ -22,7 +22,7 @@ internal static class ControlPlaneHost
     public static void KubeadmJoin(this LabHost host, LabHost first)
     {
         string commands = new RunbookPage("migrate.md").Items().Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
-        string join = first.Root($"cd /root\n{commands}");
+        string join = first.Root(commands);
         host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
     }
 
