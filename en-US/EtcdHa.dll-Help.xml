@@ -614,6 +614,7 @@
       <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
       <maml:para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to encrypt the snapshot before you copy it elsewhere.</maml:para>
       <maml:para>If the cluster has no quorum, the cmdlet still creates the backup. It also writes a warning, because a member that is isolated from the other members can have outdated data.</maml:para>
+      <maml:para>If etcd lacks the key /etcdha/cluster-uid, the cmdlet creates it, so that the snapshot identifies its cluster. If the cluster has lost data, the cmdlet warns and marks the backup with IsAfterDataLoss.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -1227,6 +1228,7 @@
       <maml:para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks the database sizes. Current data is never deleted. If compaction and defragmentation do not free enough space, the alarm stays active.</maml:para>
       <maml:para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</maml:para>
       <maml:para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</maml:para>
+      <maml:para>With -AcceptDataLoss, the cmdlet instead ends the finding ClusterDataLost without a restore. See about_EtcdHa_DataLoss.</maml:para>
       <maml:para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
@@ -1256,6 +1258,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AcceptDataLoss</maml:name>
+          <maml:description>
+            <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepRevision</maml:name>
@@ -1424,6 +1438,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AcceptDataLoss</maml:name>
+        <maml:description>
+          <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepRevision</maml:name>
@@ -6187,6 +6213,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
+      <maml:para>Each cluster's backups are sorted by revision, so a late backup of old data does not come first. Backups from after a data loss come last.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -7060,7 +7087,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The folders to search for each cluster's newest verified backup. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+            <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7181,7 +7208,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The folders to search for each cluster's newest verified backup. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+          <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8519,7 +8546,7 @@
     <maml:description>
       <maml:para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</maml:para>
       <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</maml:para>
-      <maml:para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology, that snapshot is listed last, for information only.</maml:para>
+      <maml:para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the restore options, the one with the newest data is listed first. A snapshot of another cluster is listed last, for information only.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>
     <command:syntax>
@@ -8796,6 +8823,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DataLoss</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -10088,7 +10119,7 @@
       <maml:para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service are imported read-only. You can then check the status and the certificates, take backups, compare the data and defragment online. Other cmdlets refuse to run. The cmdlet refuses a cluster that does not use TLS.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
-      <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster.</maml:para>
+      <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names.</maml:para>
       <maml:para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
@@ -10117,6 +10148,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -10393,6 +10436,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SourceCluster</maml:name>
+        <maml:description>
+          <maml:para>With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -11123,7 +11178,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DisableBootstrap</maml:name>
           <maml:description>
-            <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.</maml:para>
+            <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for a cluster that was built by hand or with the guide's single steps.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11326,7 +11381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>DisableBootstrap</maml:name>
         <maml:description>
-          <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.</maml:para>
+          <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for a cluster that was built by hand or with the guide's single steps.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19848,6 +19903,7 @@
     </command:details>
     <maml:description>
       <maml:para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted separately from the later backups.</maml:para>
+      <maml:para>The newest backup is the one with the highest revision, whatever its time. If a cluster's last backup shows that data was lost, the cmdlet warns and removes no backup of that cluster.</maml:para>
       <maml:para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup instead.</maml:para>
       <maml:para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded hash does not count as verified. If no backup of a cluster can be verified, the cmdlet keeps all backups of that cluster.</maml:para>
       <maml:para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</maml:para>
@@ -21776,7 +21832,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21880,15 +21936,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowForeignSnapshot</maml:name>
+          <maml:name>SourceCluster</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
           </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>SwitchParameter</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
@@ -22152,15 +22209,16 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowForeignSnapshot</maml:name>
+          <maml:name>SourceCluster</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
           </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>SwitchParameter</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
@@ -22342,6 +22400,17 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
+          <maml:description>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SingleMember</maml:name>
           <maml:description>
             <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
@@ -22384,6 +22453,18 @@
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
             <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -22535,7 +22616,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SnapshotPath</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.</maml:para>
+          <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -22677,16 +22758,16 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowForeignSnapshot</maml:name>
+        <maml:name>SourceCluster</maml:name>
         <maml:description>
-          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another cluster if none of the member addresses in the snapshot appears in the topology.</maml:para>
+          <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
         </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
-          <maml:name>SwitchParameter</maml:name>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOldRevision</maml:name>
@@ -22877,7 +22958,7 @@
         <maml:title>---------- Example 2: Restore the newest backup in a folder ----------</maml:title>
         <dev:code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</dev:code>
         <dev:remarks>
-          <maml:para>Get-EtcdBackup lists the newest backup first. The restore records the new cluster ID in etcd.yaml.</maml:para>
+          <maml:para>Get-EtcdBackup lists the newest data first. The restore records the new cluster ID in etcd.yaml.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22941,6 +23022,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DataLoss</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

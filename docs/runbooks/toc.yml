@@ -8,6 +8,7 @@
 - href: backup.md
 - href: offsite-backup.md
 - href: disaster-recovery.md
+- href: data-loss.md
 - href: last-member.md
 - href: rebuild.md
 - href: rollback.md

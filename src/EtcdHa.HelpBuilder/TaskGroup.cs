@@ -83,7 +83,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             "Recover from a disaster",
             [
                 "docs/runbooks/disaster-recovery.md", "docs/runbooks/last-member.md", "docs/runbooks/rebuild.md",
-                "docs/runbooks/rollback.md", "docs/runbooks/restore-drill.md"
+                "docs/runbooks/rollback.md", "docs/runbooks/data-loss.md", "docs/runbooks/restore-drill.md"
             ],
             new("etcd disaster recovery", Etcd + "op-guide/recovery/"),
             ["Get-EtcdRecoveryOption", "Restore-EtcdCluster"]),

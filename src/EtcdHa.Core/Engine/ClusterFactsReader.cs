@@ -38,6 +38,7 @@ internal sealed class ClusterFactsReader(
         EtcdTopology known = topology with
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
+            ClusterUid = topology.ClusterUid ?? staged?.ClusterUid,
             InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
@@ -60,6 +61,7 @@ internal sealed class ClusterFactsReader(
         return new(stagingPath)
         {
             Topology = staged,
+            Record = folder.Record,
             HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).CurrentPhase is not null,
             Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Engine;
 
@@ -31,12 +33,28 @@ internal sealed class ClusterGuard(
 
     public ChangeRequest Request => request;
 
-    /// <summary>
-    /// The topology that the command should use. Normally this is the operator's topology, unchanged. If that topology has no cluster ID
-    /// and the cluster already exists, the cluster ID that was found on the hosts is added.
-    /// </summary>
+    public ClusterFacts Facts => _facts;
+
+    /// <summary>The operator's topology. If the cluster exists, a missing cluster ID or UID is filled in from the hosts.</summary>
     public EtcdTopology Topology
-        => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
+    {
+        get
+        {
+            if (topology.ClusterUid is not null || !_facts.IsBootstrapped)
+            {
+                return topology;
+            }
+
+            PlacedCertificate? ca = _facts.Members.Select(h => h.Ca).Append(_facts.Staged.Ca).FirstOrDefault(file => file is not null);
+            string id = _facts.ClusterId!;
+            return topology with { ClusterId = id, ClusterUid = _facts.Identity.Uid ?? ClusterUid.Derive(id, ca?.Document?.Sha256) };
+        }
+    }
+
+    /// <summary>Whether the cluster is running and will keep running, and a member's host has no record of its UID and revision.</summary>
+    public bool LacksRecords => _facts.MemberList is not null
+        && request.Operation is not (ClusterOperation.Auxiliary or ClusterOperation.UninstallCluster or ClusterOperation.Restore)
+        && _facts.Members.Any(h => !h.Records.Any(r => r.ClusterId == h.ClusterId && r.Uid == _facts.Identity.Uid && r.Revision > 0));
 
     /// <summary>The members whose hosts have no etcd data of this cluster.</summary>
     public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
@@ -69,9 +87,9 @@ internal sealed class ClusterGuard(
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
-        if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
+        if (topology.ClusterUid is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
         {
-            TopologyRecorder.RecordClusterId(topology, stagingPath, _facts.ClusterId!, run.Log.Warning);
+            TopologyRecorder.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
 
         if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))

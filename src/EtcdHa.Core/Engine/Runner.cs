@@ -168,7 +168,18 @@ internal sealed class Runner
             return EtcdRunOutcome.Refused;
         }
 
+        // The UID must be on the hosts before the cluster ID or the CA changes, and on new hosts once they have joined.
+        if (_context.Guard?.LacksRecords == true)
+        {
+            await ClusterRecorder.UpdateAsync(_context, cancellationToken);
+        }
+
         await RunPhasesAsync(plan.Phases, journal, cancellationToken);
+        if (_stopping == 0 && _context.Guard?.Request.InstallsMembers == true)
+        {
+            await ClusterRecorder.UpdateAsync(_context.With(procedure.Topology), cancellationToken);
+        }
+
         AddLeftOut(plan);
         return _failures.IsEmpty ? (_hasChanged ? EtcdRunOutcome.Completed : EtcdRunOutcome.Unchanged)
             : !_hasChanged ? EtcdRunOutcome.Refused

@@ -31,19 +31,20 @@ internal static class TopologyRecorder
         return change(topology);
     }
 
-    /// <summary>
-    /// Saves the ID of a newly bootstrapped cluster in both copies of the topology. An existing cluster ID is not overwritten.
-    /// </summary>
+    /// <summary>Saves the ID and the UID of a cluster in both copies of the topology. Existing values are kept.</summary>
     /// <inheritdoc cref="Record"/>
-    public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
-        => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
+    public static EtcdTopology RecordIdentity(EtcdTopology topology, string stagingPath, string clusterId, string uid, Action<string> warn)
+        => Record(
+            topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid },
+            warn);
 
     /// <summary>
-    /// Records the cluster ID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.
+    /// Records the cluster ID and UID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.
     /// </summary>
+    /// <param name="uid">Null if the caller cannot record a UID on the hosts. The UID is then the one that an import would derive.</param>
     /// <inheritdoc cref="Record"/>
     public static EtcdTopology RecordFirstBuild(
-        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn)
+        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn, string? uid = null)
     {
         if (topology.ClusterId is not null || !EtcdIds.AreKnown(topology))
         {
@@ -51,9 +52,14 @@ internal static class TopologyRecorder
         }
 
         string id = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        return health.Any(row => row.HasQuorum == true && row.ClusterId == id) && StagedTopology.Find(stagingPath) is not null
-            ? RecordClusterId(topology, stagingPath, id, warn)
-            : topology;
+        if (!health.Any(row => row.HasQuorum == true && row.ClusterId == id) || StagedTopology.Find(stagingPath) is null)
+        {
+            return topology;
+        }
+
+        var folder = new StagingFolder(stagingPath);
+        uid ??= ClusterUid.Derive(id, StagedMember.ReadCertificate(folder, folder.CaCertificatePath)?.Document?.Sha256);
+        return RecordIdentity(topology, stagingPath, id, uid, warn);
     }
 
     /// <summary>

@@ -95,6 +95,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public bool IsConnected(EtcdMember member)
         => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
+    /// <summary>Returns the session to a member's host if the running command holds the host's lock; otherwise null.</summary>
+    public HostSession? LockedSession(EtcdMember member)
+        => IsConnected(member) && _sessions[KeyOf(member)].Value.Result is { IsLocked: true } session ? session : null;
+
     /// <summary>
     /// Runs a short script on every host that has an open SSH connection. The script is allowed to change the host. If the connection to a
     /// host has been lost, that host is skipped.

@@ -29,6 +29,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <summary>The time since this session started to connect to the host.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
 
+    public bool IsLocked => _lock?.IsHeld == true;
+
     private HostLock Lock => _lock
         ?? throw new InvalidOperationException($"{HostName}: a read-only session tried to change the host.");
 

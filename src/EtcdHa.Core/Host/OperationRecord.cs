@@ -10,6 +10,7 @@ internal enum OperationKind
     CaRotation,
     MemberChange,
     Migration,
+    Installation,
 }
 
 /// <summary>

@@ -15,9 +15,8 @@ internal static class RecordedFields
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
     /// <summary>
-    /// Rereads the file that a topology was loaded from, and returns the topology with three values updated from that file. The values are
-    /// the cluster ID, the initial-cluster-token and caKeyHost. If the file now describes a different cluster, the topology is returned
-    /// unchanged.
+    /// Rereads the file that a topology was loaded from, and returns the topology with its cluster ID, UID, initial-cluster-token and
+    /// caKeyHost. If the file now describes a different cluster, the topology is returned unchanged.
     /// </summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
@@ -29,6 +28,7 @@ internal static class RecordedFields
         topology = topology with
         {
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
+            ClusterUid = file.ClusterUid ?? topology.ClusterUid,
         };
 
         // Decide whether the in-memory topology can keep its cluster ID. It can if either the topology file or the staging folder has the

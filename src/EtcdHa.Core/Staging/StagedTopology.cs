@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
@@ -15,7 +16,7 @@ internal static class StagedTopology
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology and the staging
     /// folder have a different token or cluster ID, so one of them is outdated. <c>StagingFolderClusterMismatch</c>: the staging folder
-    /// belongs to a cluster that shares no member address with the topology.</exception>
+    /// belongs to another cluster.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
         if (FindOwn(topology, stagingPath) is not { } staged)
@@ -24,6 +25,11 @@ internal static class StagedTopology
         }
 
         topology = WithCaKeyHost(topology, staged);
+        if (topology.ClusterUid is null && staged.ClusterUid is not null)
+        {
+            topology = topology with { ClusterUid = staged.ClusterUid };
+        }
+
         string refresh = CommandText.Refresh(topology, stagingPath);
         if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
         {
@@ -51,7 +57,7 @@ internal static class StagedTopology
                 ? topology with { CaKeyHost = staged.CaKeyHost }
                 : topology;
 
-    /// <summary>Throws if the staging folder belongs to a cluster that shares no member address with the topology.</summary>
+    /// <summary>Throws if the staging folder belongs to another cluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
 
@@ -118,10 +124,15 @@ internal static class StagedTopology
         => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);
 
     /// <summary>
-    /// Returns whether two topologies describe the same cluster, which means that they have the same cluster ID or share at least one
-    /// member address. The cluster ID matters after all hosts were lost and the operator has put new addresses in the topology.
+    /// Checks whether two files that the operator uses together describe the same cluster. Without a recorded identity, the operator's
+    /// choice of the files stands, unless they share no member address.
     /// </summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
-        => (copy.ClusterId is not null && copy.ClusterId == topology.ClusterId)
-            || copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
+    {
+        // Accepting a data loss changes the UID and keeps the ID. One of the files may have missed that change.
+        Ownership owner = ClusterIdentity.Of(topology).Owns(ClusterIdentity.Of(copy));
+        return (copy.ClusterId is not null && copy.ClusterId == topology.ClusterId)
+            || (owner == Ownership.Ours && copy.ClusterUid is not null && topology.ClusterUid is not null)
+            || (owner != Ownership.Foreign && copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address)));
+    }
 }

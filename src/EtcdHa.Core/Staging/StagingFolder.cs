@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
@@ -80,6 +81,11 @@ internal sealed class StagingFolder
             }
         }
     }
+
+    /// <summary>The revision that a command has last seen; null if none has. A read-only cluster has no such record on its hosts.</summary>
+    public ClusterRecord? Record => ClusterRecord.Parse(Files.ReadText(RecordPath));
+
+    public string RecordPath => Join(Path, "revision.txt");
 
     private string DowngradePath => Join(Path, "downgrade.txt");
 
@@ -236,6 +242,7 @@ internal sealed class StagingFolder
 
             removed.AddRange(Files.Delete(TopologyPath));
             removed.AddRange(Files.Delete(DowngradePath));
+            removed.AddRange(Files.Delete(RecordPath));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
             removed.AddRange(Snapshots.Remove());
             removed.AddRange(Files.DeleteGitIgnore());

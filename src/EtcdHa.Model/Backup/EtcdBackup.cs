@@ -18,6 +18,15 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The cluster ID in lower-case hex; null if no member reported it.</summary>
     public string? ClusterId { get; init; }
 
+    /// <summary>The UID of the cluster, which survives a restore; null if it was unknown when the backup was taken.</summary>
+    public string? ClusterUid { get; init; }
+
+    /// <summary>Whether the member had a leader. A member without a leader may have had much older data than the other members.</summary>
+    public bool HasLeader { get; init; } = true;
+
+    /// <summary>Whether the cluster was known to have lost data when the backup was taken. Earlier backups then have that data.</summary>
+    public bool IsAfterDataLoss { get; init; }
+
     /// <summary>When the backup was taken, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 

@@ -61,6 +61,9 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The Raft term of the entry at <see cref="ConsistentIndex"/>; null for etcd 3.4, which does not store it.</summary>
     public ulong? Term { get; init; }
 
+    /// <summary>The cluster UID in the snapshot's key <c>/etcdha/cluster-uid</c>; null if the snapshot lacks that key.</summary>
+    public string? ClusterUid { get; init; }
+
     /// <summary>The cluster version, such as <c>3.5.0</c>; null if the snapshot does not store it.</summary>
     public string? ClusterVersion { get; init; }
 

@@ -160,6 +160,12 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public string? ClusterId { get; init; }
 
+    /// <summary>
+    /// The cluster's UID, a lower-case UUID; null while <see cref="ClusterId"/> is null. Unlike the ID, the UID survives a restore. EtcdHa
+    /// uses it to recognize the cluster's hosts, backups and snapshots.
+    /// </summary>
+    public string? ClusterUid { get => ClusterId is null ? null : field; init; }
+
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
 

@@ -27,12 +27,15 @@ public enum EtcdActionCondition
     /// <summary>The member is no longer needed.</summary>
     MemberIsUnwanted,
 
-    /// <summary>The data on the host is no longer needed.</summary>
+    /// <summary>The data that the action gives up is no longer needed.</summary>
     DataIsUnwanted,
 
     /// <summary>The problem has not gone away, although the earlier actions of the finding were tried.</summary>
     ProblemPersists,
 
-    /// <summary>The snapshot was taken from this cluster, before all of its members got new addresses.</summary>
+    /// <summary>The snapshot, which has no cluster UID, was taken from this cluster.</summary>
     SnapshotIsOfThisCluster,
+
+    /// <summary>The cluster may be unavailable for a few seconds.</summary>
+    OutageIsAcceptable,
 }

@@ -15,6 +15,9 @@ public enum EtcdFindingId
     /// <summary>Several hosts each serve a cluster of their own, as after a restore by hand without the cluster flags.</summary>
     SeparateClusters,
 
+    /// <summary>The cluster has a quorum, but lacks data that it had before, as after a start with empty data directories.</summary>
+    ClusterDataLost,
+
     /// <summary>EtcdHa could not determine whether the cluster has a quorum.</summary>
     QuorumUnknown,
 
@@ -92,6 +95,9 @@ public enum EtcdFindingId
 
     /// <summary>A setting endangers the data or the security of the cluster, such as <c>--force-new-cluster</c>.</summary>
     DangerousSetting,
+
+    /// <summary>Members have <c>initial-cluster-state=new</c>, so they start an empty cluster if they lose their data.</summary>
+    BootstrapEnabled,
 
     /// <summary>A certificate expires within 30 days.</summary>
     CertificateExpiring,

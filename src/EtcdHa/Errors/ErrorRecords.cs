@@ -31,6 +31,7 @@ internal static class ErrorRecords
             [EtcdError.SnapshotFormatUnsupported] = ErrorCategory.InvalidType,
             [EtcdError.SnapshotUnpackFailed] = ErrorCategory.WriteError,
             [EtcdError.RestoreBackupNotFound] = ErrorCategory.ObjectNotFound,
+            [EtcdError.RestoreBackupAmbiguous] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotUnwritable] = ErrorCategory.WriteError,
             [EtcdError.SnapshotRenameFailed] = ErrorCategory.WriteError,
             [EtcdError.PathNotFileSystem] = ErrorCategory.InvalidData,

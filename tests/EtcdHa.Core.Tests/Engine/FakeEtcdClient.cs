@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Engine;
@@ -46,7 +47,7 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
     {
         HasNoSpaceAlarm &= call.ErrorId != EtcdMaintenance.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId;
-        object answer = call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) }
+        object answer = typeof(T) == typeof(UidKey) ? new UidKey(Running?.ClusterUid, long.MaxValue) : call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) }
             : call.ErrorId == EtcdMaintenance.Write.ErrorId ? 1L : true;
         return Task.FromResult((T)answer);
     }

@@ -46,6 +46,8 @@ internal sealed record FakeHealth : IEtcdClusterClient
     /// <summary>Streams a member's data.</summary>
     public Func<Stream, Task> Snapshot { get; init; } = _ => throw new NotSupportedException();
 
+    public UidKey Key { get; init; } = new(null, long.MaxValue);
+
     /// <summary>How large each member's database is.</summary>
     public long DbSize { get; init; } = 1000;
 
@@ -91,7 +93,8 @@ internal sealed record FakeHealth : IEtcdClusterClient
         => Snapshot(destination);
 
     public Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
-        => Care(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
+        => typeof(T) == typeof(UidKey) ? Task.FromResult((T)(object)Key)
+            : Care(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
 
     private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
         => new() { Endpoint = row.Endpoint, Topology = row.Topology, Member = row.Member, Healthy = false, Took = default, Error = "timed out" };

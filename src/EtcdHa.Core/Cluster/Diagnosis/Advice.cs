@@ -24,7 +24,7 @@ internal sealed class Advice(StatusFacts facts)
             Runbook = Runbooks.For(id),
             Actions =
             [
-                .. OrOtherTool([.. proposals]).DistinctBy(p => p.Description)
+                .. OrOtherTool([.. proposals]).Select(AskDuringDataLoss).DistinctBy(p => p.Description)
                     .Select(p => p.ToAction(facts.Topology, facts.Cluster.Staged.Path)),
             ],
         };
@@ -37,8 +37,16 @@ internal sealed class Advice(StatusFacts facts)
     /// <summary>Leaves out the proposals that would be refused.</summary>
     public IEnumerable<Proposal> Allowed(IEnumerable<Proposal> proposals) => proposals.Select(Allowed).OfType<Proposal>();
 
+    // While the cluster lacks data, any member may have the last copy of that data.
+    private Proposal AskDuringDataLoss(Proposal proposal)
+        => proposal is { Condition: EtcdActionCondition.None, Members: [var member] }
+            && proposal.Request?.Operation is ClusterOperation.RepairMember or ClusterOperation.RemoveMember
+            && facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
+            ? proposal.If(EtcdActionCondition.DataIsUnwanted, $"If the data of {member} is not needed")
+            : proposal;
+
     private IEnumerable<Proposal> OrOtherTool(Proposal[] proposals)
-        => ReadOnlyRule.ManagerOf(facts.Topology) is { } manager && proposals.Any(p => p.Request is not null)
+        => ReadOnlyRule.ManagerOf(facts.Topology) is { } manager && proposals.Any(p => p.Request is { WorksOnReadOnlyCluster: false })
             ? Allowed(proposals).Append(Proposals.Manual($"The cluster is read-only in EtcdHa. Fix this problem with {manager}."))
             : Allowed(proposals);
 

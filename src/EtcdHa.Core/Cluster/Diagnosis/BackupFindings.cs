@@ -12,13 +12,14 @@ internal static class BackupFindings
     // Without a schedule, the interval is unknown. Assume daily backups, and allow twice the interval, as for scheduled backups.
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(2);
 
-    /// <summary>
-    /// Returns the cluster's newest verified backup on the workstation. A restore changes the cluster ID, so older backups no longer count.
-    /// </summary>
+    /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
     public static EtcdBackup? Newest(StatusFacts facts)
     {
         string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
-        return facts.Backups?.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == id).MaxBy(b => b.Time);
+        ClusterHistory history = facts.History;
+        return facts.Backups?.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == id)
+            .Where(b => facts.Cluster.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign)
+            .MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
     }
 
     public static IEnumerable<EtcdFinding> Of(Advice advice)

@@ -28,15 +28,38 @@ internal static class DataFindings
         return last > newest ? 0 : newest - last;
     }
 
+    public static IEnumerable<EtcdFinding> OfDataLoss(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        if (facts.DataLoss is { } loss)
+        {
+            Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "If the lost data is not needed");
+            IEnumerable<Proposal> restores = facts.Topology.ManagedBy == EtcdManager.EtcdHa
+                ? RestoreAdvice.Of(advice) : RestoreAdvice.ByHand(advice);
+            yield return advice.Finding(
+                ClusterDataLost, Critical, null, $"the cluster has lost data: {loss.Evidence}", restores.Append(accept));
+        }
+        else if (facts is { UidKeyError: { } error, UidKeys.Count: 0 } && !AccessFindings.IsAuthError(error))
+        {
+            yield return advice.Finding(CheckFailed, NotChecked, null, $"the cluster was not checked for lost data: {error}");
+        }
+    }
+
     public static IEnumerable<EtcdFinding> OfConsistency(Advice advice)
     {
         IReadOnlyList<EtcdDataComparison> rows = advice.Facts.Comparison;
         foreach (EtcdDataComparison row in rows.Where(r => r.State == EtcdDataState.Inconsistent))
         {
-            Proposal repair = advice.Commands.Repair(row.Member!);
+            Proposal repair = advice.Commands.Repair(row.Member!) with
+            {
+                DataLoss = $"data that only {row.Name} has; its data directory is renamed, not deleted",
+            };
+
+            // A majority without the UID key may have started empty, and have written more than the member since.
+            bool isMajorityKnown = advice.Facts.UidKeys.Any(key => key.Key != row.Member && advice.Facts.History.HasKey(key.Value));
             yield return advice.Finding(
                 DataInconsistent, Critical, row.Name, "the member's data differs from that of the majority",
-                repair with { DataLoss = $"data that only {row.Name} has; its data directory is renamed, not deleted" });
+                isMajorityKnown ? repair : repair.If(EtcdActionCondition.DataIsUnwanted, "If the other members have the correct data"));
         }
 
         // Without a majority, any member may hold the only good copy. Recommend nothing that discards data.
@@ -47,8 +70,8 @@ internal static class DataFindings
                 DataInconsistent, Critical, null,
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
                 Proposals.Manual(
-                    "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the backup "
-                    + "with the correct data. Then run Uninstall-EtcdCluster, and restore that backup with Restore-EtcdCluster.",
+                    "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the member "
+                    + "with the correct data. Then run Restore-EtcdCluster -Rollback -FromMember with that member.",
                     disputed));
         }
     }

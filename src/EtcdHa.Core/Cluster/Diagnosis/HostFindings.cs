@@ -49,6 +49,25 @@ internal static class HostFindings
         ];
     }
 
+    public static IEnumerable<EtcdFinding> OfBootstrap(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        EtcdMember[] members = [.. facts.Cluster.Members
+            .Where(h => h.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New).Select(h => h.Member)];
+        if (members.Length == 0 || !advice.Commands.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.NeedsRollback)
+        {
+            yield break;
+        }
+
+        Proposal disable = advice.Commands.OnCluster("Disable bootstrapping.", "Install-EtcdCluster", ClusterOperation.Install)
+            .With("DisableBootstrap", true);
+        yield return advice.Finding(
+            BootstrapEnabled, Info, null,
+            $"{Proposals.Names(members)} would start an empty cluster after losing their data, because of initial-cluster-state=new",
+            facts.Quorum.FaultTolerance > 0 ? disable
+                : disable.With("AllowQuorumLoss", true).If(EtcdActionCondition.OutageIsAcceptable, "If a short outage is acceptable"));
+    }
+
     private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)
     {
         (StatusFacts facts, EtcdMember member) = (advice.Facts, host.Member);

@@ -29,13 +29,12 @@ internal static class LocalStateFindings
                 Proposals.Manual("Run 'Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml' in a new folder.")
                     .If(EtcdActionCondition.ChangedElsewhere, "If Move-EtcdCluster has moved the cluster to new hosts"));
         }
-        else if (facts.AreAllForeignWithOwnNames)
+        else if (Unconfirmed(facts) is { } found)
         {
-            // After both a restore and a CA rotation, only the member names are left. Another cluster could have the same names.
             yield return advice.Finding(
-                LocalStateStale, Warning, null, "the hosts have the topology's member names, but another cluster ID and another CA",
-                (advice.Commands.Refresh() with { IsPossible = true })
-                    .If(EtcdActionCondition.ChangedElsewhere, "If the cluster was restored and got a new CA from another workstation"));
+                LocalStateStale, Warning, null, $"the hosts have the topology's member names, but run the cluster {found.Name}",
+                (advice.Commands.Refresh() with { IsPossible = true }).With(Proposals.SourceCluster, found.Name)
+                    .If(EtcdActionCondition.ChangedElsewhere, "If this cluster was restored by hand, or its data loss was accepted"));
         }
         else if (cluster.Staged.Ca is null && cluster.Members.Any())
         {
@@ -48,6 +47,19 @@ internal static class LocalStateFindings
         {
             yield return advice.Finding(LocalStateStale, Info, null, Evidence(files), advice.Commands.Refresh());
         }
+    }
+
+    // Returns the cluster on the hosts if it may be this one: it has no UID, or has the same ID and CA, as after an accepted data loss.
+    private static ClusterIdentity? Unconfirmed(StatusFacts facts)
+    {
+        ClusterFacts cluster = facts.Cluster;
+        if (!facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
+        {
+            return null;
+        }
+
+        return cluster.Hosts.FirstOrDefault(h => h.ClusterId is not null && (cluster.OwnerOf(h) == Ownership.Unknown
+            || (h.ClusterId == cluster.ClusterId && cluster.TrustsStagedCa(h) == true)))?.Identity;
     }
 
     private static string Evidence(string[] differences)

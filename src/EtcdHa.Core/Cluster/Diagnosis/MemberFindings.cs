@@ -76,8 +76,8 @@ internal static class MemberFindings
                 MemberDataNewer, $"{status.Reason}; {newer}",
                 [
                     Proposals.Manual(
-                        $"Find out which data is correct. To keep the data of {member}, run Uninstall-EtcdMember -AllowQuorumLoss for the "
-                        + $"other members, and then Restore-EtcdCluster -FromMember {member}.", member),
+                        $"Find out which data is correct. To keep the data of {member}, run "
+                        + $"Restore-EtcdCluster -Rollback -FromMember {member}.", member),
                     .. Replace(advice, member, null).Select(p => p.If(DataIsUnwanted, $"If the data of {member} is not needed")
                         with { DataLoss = $"the newer data of {member}, which is renamed and not deleted" }),
                 ]),

@@ -15,6 +15,7 @@ internal sealed class Proposals(StatusFacts facts)
     public const string RepairCmdlet = "Repair-EtcdMember";
     public const string RestoreCmdlet = "Restore-EtcdCluster";
     public const string UninstallCmdlet = "Uninstall-EtcdMember";
+    public const string SourceCluster = "SourceCluster";
 
     /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
     public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(facts.CanChange), Topology.Members.Count);
@@ -51,8 +52,9 @@ internal sealed class Proposals(StatusFacts facts)
             DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
-            IsPossible = facts.AreHostsSkipped || facts.Cluster.Hosts.Any(h => facts.RespondingClusterId is { } id ? h.ClusterId == id
-                : facts.Cluster.TrustsStagedCa(h) == true || !HasCa || facts.Cluster.RoleOf(h) == HostRole.Member),
+            IsPossible = facts.AreHostsSkipped || facts.Cluster.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
+                && (facts.Cluster.OwnerOf(h) == Ownership.Ours || facts.Cluster.RoleOf(h) == HostRole.Member
+                    || (!HasCa && Topology.ClusterId is null))),
         };
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
     }
@@ -172,7 +174,7 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal Restore(string description, string parameter, object source)
     {
         EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
-        bool rollsBack = facts.ServesSeparateClusters;
+        bool rollsBack = facts.NeedsRollback;
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
@@ -199,9 +201,18 @@ internal sealed class Proposals(StatusFacts facts)
             && !NextStartRule.Refusals(facts.View, [survivor], NextStartRule.WithNewManifest).Any(),
     };
 
+    /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
+    public Proposal AcceptDataLoss() => new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
+    {
+        Arguments = [("AcceptDataLoss", Topology.ToString())],
+        Request = new(Operate, Topology.Members) { WorksOnReadOnlyCluster = true },
+        IsPossible = Topology.Members.All(facts.CanChange),
+        DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
+    };
+
     /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
-    public InspectedHost[] BlockingRestore()
-        => RestoreRule.Recoverable(Topology, facts.OwnHosts.Where(h => !facts.IsDamaged(h.Member)), h => h.Stored);
+    public InspectedHost[] BlockingRestore() => facts.NeedsRollback ? []
+        : RestoreRule.Recoverable(Topology, facts.OwnHosts.Where(h => !facts.IsDamaged(h.Member)), h => h.Stored);
 
     /// <summary>
     /// Checks whether all other voters are healthy. etcd adds a member only while every voter is connected (server/etcdserver:

@@ -1,6 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -21,20 +22,21 @@ internal static class RestoreAdvice
             $"If {Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
     }
 
-    /// <summary>Returns the hosts whose data can be the source of a restore. Data of an unrelated cluster is left out.</summary>
+    /// <summary>Returns how to restore a cluster that another tool manages.</summary>
+    public static IEnumerable<Proposal> ByHand(Advice advice)
+    {
+        string backup = Sources(advice).FirstOrDefault(source => source.Restore.Members.Count == 0)?.Copy.Source ?? "the best backup";
+        yield return Proposals.Manual(
+            $"Stop all members, and restore {backup} on each with 'etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted'.");
+    }
+
+    /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
     public static IEnumerable<InspectedHost> Survivors(StatusFacts facts) => facts.OwnHosts.Where(
-        h => facts.Cluster.RoleOf(h) == HostRole.Member || (h.ClusterId is not null && facts.Cluster.TrustsStagedCa(h) == true));
+        h => facts.Cluster.RoleOf(h) == HostRole.Member || (h.ClusterId is not null && facts.Cluster.OwnerOf(h) == Ownership.Ours));
 
     private static Proposal? Prerequisite(Advice advice)
     {
         StatusFacts facts = advice.Facts;
-
-        // After a rebuild from another workstation, the members have a new cluster ID and new certificates, but their names and their CA.
-        if (facts.AreAllForeignWithOwnNames && facts.Topology.Members.All(m => facts.Cluster.TrustsStagedCa(facts.HostOf(m)!) == true))
-        {
-            return advice.Commands.Refresh();
-        }
-
         if (!advice.Commands.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
@@ -56,7 +58,7 @@ internal static class RestoreAdvice
                 .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
         ];
         return blocking.Length == 0 ? null
-            : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.TrustsStagedCa(blocking[^1]) == true
+            : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.OwnerOf(blocking[^1]) == Ownership.Ours
                 && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
@@ -68,75 +70,148 @@ internal static class RestoreAdvice
             .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
-    private static (long?, ulong?) Position(StatusFacts facts, InspectedHost host)
+    private static (long? Revision, ulong? Index) Position(StatusFacts facts, InspectedHost host)
         => (facts.DetailsOf(host.Member).Position?.Revision, facts.DetailsOf(host.Member).Position?.Index);
 
     private static IEnumerable<Proposal> Restores(Advice advice)
     {
         StatusFacts facts = advice.Facts;
-        InspectedHost[] survivors = [.. Survivors(facts).OrderByDescending(h => Position(facts, h))];
-        (Proposal Restore, DataPosition? Position)[] sources =
+        ClusterHistory history = facts.History;
+        Source[] all = Sources(advice);
+        Source[] sources = [.. all.Where(source => facts.DataLoss is not null || !history.IsAfterLoss(source.Copy))];
+        long? newest = Survivors(facts).Select(facts.RevisionOf).OfType<KnownRevision>().Where(known => !history.IsAfterLoss(known))
+            .Append(history.Highest).Max(known => known?.Revision);
+        InspectedHost[] doubtful = facts.NeedsRollback ? [] : [.. Survivors(facts).Where(h => IsDoubtful(facts, h))];
+        Proposal[] intact =
         [
-            // A rollback, which separate clusters need, takes only snapshots.
-            .. survivors.Where(h => !facts.IsDamaged(h.Member) && !facts.ServesSeparateClusters)
-                .Select(h => (OfMember(advice, h.Member), facts.DetailsOf(h.Member).Position)),
-            .. facts.Snapshots.Where(s => RestoreRule.WhyForeign(s, facts.Topology) is null)
-                .Select(s => (OfSnapshot(advice, s), (DataPosition?)DataPosition.Of(s))),
+            .. sources.Select(source => source.Restore with { DataLoss = source.Restore.DataLoss + RevisionRange(source.Copy, newest) }),
+            .. doubtful.Where(h => !facts.IsDamaged(h.Member)).Select(h => OfMember(advice, h.Member)),
         ];
-        long? newest = sources.Select(s => s.Position).Concat(survivors.Select(h => facts.DetailsOf(h.Member).Position))
-            .Max(position => position?.Revision);
-        IEnumerable<Proposal> intact = sources.Length == 0 ? OfEarlierAddresses(advice).DefaultIfEmpty(OfUnknownSnapshot(advice))
-            : sources.OrderByDescending(s => (s.Position?.Revision, s.Position?.Index))
-                .Select(s => WithLoss(s.Restore, s.Position?.Revision));
+        Proposal[] better = [.. Unavailable(advice, sources.FirstOrDefault()?.Copy)];
+        IEnumerable<Proposal> restores =
+        [
+            .. intact.Select(restore => better.Length == 0 ? restore
+                : restore.If(EtcdActionCondition.ProblemPersists, "If the newer backup cannot be used")),
+            .. Unidentified(advice),
+        ];
 
         // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
-        return intact.Concat(survivors.Where(h => facts.IsDamaged(h.Member) && !facts.ServesSeparateClusters).Select(
-            h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")));
+        return
+        [
+            .. better,
+            .. (better.Length > 0 ? restores : restores.DefaultIfEmpty(OfUnknownSnapshot(advice))).Select(WithWritesOfRunningMembers),
+            .. all.Except(sources).Select(source => source.Restore with { DataLoss = "all data from before the cluster started empty" })
+                .Select(restore => restore.If(EtcdActionCondition.DataIsUnwanted, "If you need only what was written since the data loss")),
+            .. doubtful.Where(h => facts.IsDamaged(h.Member)).OrderByDescending(h => Position(facts, h))
+                .Select(h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")),
+        ];
 
-        Proposal WithLoss(Proposal restore, long? revision)
-        {
-            restore = restore with { DataLoss = restore.DataLoss + RevisionRange(revision, newest) };
-
-            // The histories of separate clusters have diverged, so even a snapshot with a higher revision can lack their writes.
-            return facts.ServesSeparateClusters
+        // The histories have diverged, so even a snapshot with a higher revision can lack the writes of the running members.
+        Proposal WithWritesOfRunningMembers(Proposal restore)
+            => facts.ServesSeparateClusters
                 ? restore.If(EtcdActionCondition.DataIsUnwanted, "If the writes to the separate clusters are saved or not needed")
-                : restore;
-        }
+            : facts.NeedsRollback ? restore with { DataLoss = $"{restore.DataLoss}, and the current data, which is saved as a snapshot" }
+            : restore;
+    }
+
+    private static bool IsDoubtful(StatusFacts facts, InspectedHost host) => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
+
+    // Returns the copies of the data that a restore can use at once, best first.
+    private static Source[] Sources(Advice advice)
+    {
+        StatusFacts facts = advice.Facts;
+        ClusterHistory history = facts.History;
+        DataLoss? loss = facts.DataLoss;
+        IEnumerable<Source> sources =
+        [
+            .. from host in Survivors(facts)
+               where !facts.ServesSeparateClusters && !IsDoubtful(facts, host)
+               let copy = facts.RevisionOf(host)!
+               where loss is null || copy.HasUidKey == true || copy.Revision > loss.Revision
+               select new Source(OfMember(advice, host.Member), copy, Position(facts, host).Index),
+            .. from key in facts.UidKeys
+               where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
+               select new Source(OfMember(advice, key.Key), new(key.Value.Revision, $"the data of {key.Key}", null), null),
+            .. from snapshot in facts.Snapshots
+               where facts.OwnerOf(snapshot) == Ownership.Ours
+               select new Source(OfSnapshot(advice, snapshot), snapshot.Revision, snapshot.Content.ConsistentIndex),
+        ];
+        return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];
+    }
+
+    private static bool Helps(ClusterHistory history, DataLoss? loss, KnownRevision copy)
+        => loss is null || (loss.HasOldData ? !copy.IsAfterDataLoss && copy.Revision > loss.Revision : !history.IsAfterLoss(copy));
+
+    // Returns the step that makes a backup usable if it is better than every source: a download, or a decryption.
+    private static IEnumerable<Proposal> Unavailable(Advice advice, KnownRevision? best)
+    {
+        StatusFacts facts = advice.Facts;
+        ClusterHistory history = facts.History;
+        DataLoss? loss = facts.DataLoss;
+        IEnumerable<Source> backups =
+        [
+            .. from host in facts.OwnHosts
+               from backup in host.Backups
+               where facts.Cluster.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
+                   && facts.Backups?.Any(copy => (copy.ClusterId, copy.Time) == (backup.ClusterId, backup.Time)) != true
+               let download = new Proposal(
+                   $"Download the scheduled backup with revision {backup.Revision}, and then run Get-EtcdCluster with -BackupPath.",
+                   "Copy-EtcdBackup")
+               select new Source(
+                   download.With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder")), KnownRevision.Of(backup, host.Member),
+                   null),
+            .. from backup in facts.Backups ?? []
+               where backup is { IsEncrypted: true, IsVerified: true }
+                   && facts.Cluster.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
+               let decrypt = Proposals.Manual($"Decrypt {backup.Path} with Unprotect-EtcdSnapshot, and then run this command again.")
+               select new Source(decrypt, KnownRevision.Of(backup), null),
+        ];
+        return backups.Where(b => Helps(history, loss, b.Copy))
+            .Where(b => best is null || history.RankOf(b.Copy).CompareTo(history.RankOf(best)) > 0)
+            .OrderByDescending(b => history.RankOf(b.Copy)).Take(1).Select(b => b.Restore);
     }
 
     private static Proposal OfMember(Advice advice, EtcdMember survivor)
         => advice.Commands.Restore($"Restore the cluster from the data of {survivor}.", FromMember, survivor.Name) with
         {
             Members = [survivor],
-            DataLoss = advice.Facts.DetailsOf(survivor).Position is null || advice.Facts.IsDamaged(survivor)
+            DataLoss = !advice.Facts.UidKeys.ContainsKey(survivor) && IsDoubtful(advice.Facts, advice.Facts.HostOf(survivor)!)
                 ? "possibly all data, because the member's database cannot be read"
                 : "writes that had not reached this member",
         };
 
-    private static Proposal OfSnapshot(Advice advice, EtcdSnapshot snapshot)
+    private static Proposal OfSnapshot(Advice advice, SavedSnapshot saved)
     {
-        Proposal restore = OfFile(advice, $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}.", snapshot.Path);
+        EtcdSnapshot snapshot = saved.Content;
+        string note = saved.Backup is { HasLeader: false } ? ", which was taken without a leader" : "";
+        Proposal restore = OfFile(advice, $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}{note}.", snapshot.Path);
         return snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
     }
 
-    // After all hosts were replaced, only the member names link a snapshot to the cluster. Other clusters may use the same names.
-    private static IEnumerable<Proposal> OfEarlierAddresses(Advice advice) =>
+    // A shared name or address only selects the snapshots that are worth a question. Their revisions say nothing about this cluster.
+    private static IEnumerable<Proposal> Unidentified(Advice advice) =>
         from snapshot in advice.Facts.Snapshots
-        where snapshot.Members.Any(old => advice.Facts.Topology.Members.Any(m => m.Name == old.Name))
-        orderby DataPosition.Of(snapshot).Revision descending
-        select OfSnapshot(advice, snapshot).With("AllowForeignSnapshot", true).If(
+        let topology = advice.Facts.Topology
+        let members = snapshot.Content.Members
+        where advice.Facts.OwnerOf(snapshot) == Ownership.Unknown
+            && members.Any(old => topology.Members.Any(m => m.Name == old.Name || old.PeerUrls.Contains(m.PeerUrl(topology))))
+        orderby snapshot.Revision.Revision descending
+        select OfSnapshot(advice, snapshot).With(Proposals.SourceCluster, snapshot.Identity.Name).If(
             EtcdActionCondition.SnapshotIsOfThisCluster,
-            $"If this cluster had the peer URLs {string.Join(", ", snapshot.Members.SelectMany(m => m.PeerUrls))} earlier");
+            $"If the members at {string.Join(", ", members.SelectMany(m => m.PeerUrls))} belonged to this cluster");
 
     private static Proposal OfUnknownSnapshot(Advice advice) => OfFile(
         advice,
-        "Restore the cluster from a backup, because no reachable member has data. To compare your backups, run Get-EtcdRecoveryOption "
-            + "with -BackupPath." + (advice.Facts.Topology.BackupSchedule is null ? "" : " Copy-EtcdBackup downloads scheduled backups."),
+        "Restore the cluster from a backup, because no reachable member has its data. To compare your backups, run "
+            + "Get-EtcdRecoveryOption with -BackupPath.",
         new Placeholder("snapshot"));
 
     private static Proposal OfFile(Advice advice, string description, object path)
         => advice.Commands.Restore(description, SnapshotPath, path) with { DataLoss = "writes made since the snapshot" };
 
-    private static string RevisionRange(long? revision, long? newest) => revision is null ? "" : string.Create(
-        CultureInfo.InvariantCulture, $" (after revision {revision}{(newest > revision ? $", up to at least {newest}" : "")})");
+    private static string RevisionRange(KnownRevision copy, long? newest) => string.Create(
+        CultureInfo.InvariantCulture, $" (after revision {copy.Revision}{(newest > copy.Revision ? $", up to at least {newest}" : "")})");
+
+    /// <param name="Index">The Raft index, which decides between copies with the same revision.</param>
+    private sealed record Source(Proposal Restore, KnownRevision Copy, ulong? Index);
 }

@@ -7,9 +7,10 @@ internal static class Runbooks
 {
     public static string For(EtcdFindingId id) => "about_EtcdHa_" + id switch
     {
-        NotInstalled => "Install",
+        NotInstalled or BootstrapEnabled => "Install",
         LocalStateStale => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
+        ClusterDataLost => "DataLoss",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",

@@ -30,6 +30,9 @@ internal sealed record HostDetails
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
 
+    /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>
+    public bool? HasUidKey { get; init; }
+
     /// <summary>
     /// Whether etcd accepts TCP connections from its own host, but completes no TLS handshake. etcd behaves like this from its start until
     /// it first has a quorum, and when it hangs. A handshake from the workstation does not count, because a network fault can make it time
@@ -54,6 +57,15 @@ internal sealed record KubeadmConfigCheck(IReadOnlyList<string>? OutdatedEndpoin
 /// <summary>Whether at least one of two members can reach the other on the peer port.</summary>
 /// <param name="IsConnected">Null if the connection could not be tested.</param>
 internal sealed record PeerLink(EtcdMember One, EtcdMember Other, bool? IsConnected);
+
+/// <summary>A snapshot on the workstation that a restore could use.</summary>
+/// <param name="Backup">The backup that the snapshot is part of; null for a snapshot from another tool.</param>
+internal sealed record SavedSnapshot(EtcdSnapshot Content, EtcdBackup? Backup = null)
+{
+    public ClusterIdentity Identity => ClusterIdentity.Of(Content, Backup);
+
+    public KnownRevision Revision => KnownRevision.Of(Content, Backup);
+}
 
 /// <summary>Everything that was observed about a cluster. This is the only input of <see cref="ClusterDiagnosis"/>.</summary>
 internal sealed record StatusFacts
@@ -92,9 +104,6 @@ internal sealed record StatusFacts
 
     /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
     public string? Failure { get; init; }
-
-    /// <summary>Whether every host appears to belong to another cluster, although its etcd has the member name in the topology.</summary>
-    public bool AreAllForeignWithOwnNames => Topology.Members.All(m => IsForeign(m) && HostOf(m)!.Etcd.Settings?["name"] == m.Name);
 
     /// <summary>Whether the topology's cluster has no quorum, and its hosts serve separate clusters instead.</summary>
     public bool ServesSeparateClusters
@@ -142,7 +151,24 @@ internal sealed record StatusFacts
     public string? BackupFolder { get; init; }
 
     /// <summary>The undamaged snapshots on the workstation, of any cluster.</summary>
-    public IReadOnlyList<EtcdSnapshot> Snapshots { get; init; } = [];
+    public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
+
+    /// <summary>The UID key and the revision of each healthy voter. They were read after all other facts.</summary>
+    public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get; init; } = new Dictionary<EtcdMember, UidKey>();
+
+    /// <summary>Why a healthy voter is missing from <see cref="UidKeys"/>; null if none is.</summary>
+    public string? UidKeyError { get; init; }
+
+    /// <summary>The revisions in the records, in the backups and in the databases of the unhealthy members.</summary>
+    public ClusterHistory History => Cluster.History.With(Backups ?? [])
+        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(s => s.Revision))
+        .With(Cluster.Members.Select(RevisionOf).OfType<KnownRevision>());
+
+    /// <summary>The evidence that the running cluster has lost data; null if there is none.</summary>
+    public DataLoss? DataLoss => HasQuorum && UidKeys.Count > 0 ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
+
+    /// <summary>Whether a restore must stop members that serve clients.</summary>
+    public bool NeedsRollback => ServesSeparateClusters || DataLoss is not null;
 
     public EtcdQuorum Quorum => View.Quorum;
 
@@ -193,6 +219,13 @@ internal sealed record StatusFacts
     public InspectedHost? HostOf(EtcdMember member) => Cluster.Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
 
     public HostDetails DetailsOf(EtcdMember member) => Details.GetValueOrDefault(member.Name) ?? new();
+
+    public Ownership OwnerOf(SavedSnapshot snapshot) => Cluster.Identity.Owns(snapshot.Identity);
+
+    /// <summary>Returns the revision in the database of an unhealthy member; null if it is unknown.</summary>
+    public KnownRevision? RevisionOf(InspectedHost host) => !IsHealthy(host.Member) && DetailsOf(host.Member).Position is { } position
+        ? new(position.Revision, $"the data of {host.Member}", host.ClusterId) { HasUidKey = DetailsOf(host.Member).HasUidKey }
+        : null;
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);

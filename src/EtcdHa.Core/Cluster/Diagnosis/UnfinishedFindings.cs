@@ -31,7 +31,7 @@ internal static partial class UnfinishedFindings
 
         InspectedHost[] marked = [.. facts.OwnHosts.Where(h => h.Restore is not null)];
         string source = marked[0].Restore!.Source.Split(' ')[0];
-        string? snapshot = facts.Snapshots.FirstOrDefault(s => s.Sha256 == source)?.Path;
+        string? snapshot = facts.Snapshots.FirstOrDefault(s => s.Content.Sha256 == source)?.Content.Path;
         EtcdMember[] unreachable = [.. facts.Unreachable];
 
         // Running the restore again with the same source resumes it. Until it has replaced data, it may have been abandoned long ago, and

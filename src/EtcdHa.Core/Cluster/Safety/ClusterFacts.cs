@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 
@@ -50,6 +52,9 @@ internal sealed record StagedFacts(string Path)
 
     public bool HasCaKey { get; init; }
 
+    /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
+    public ClusterRecord? Record { get; init; }
+
     /// <summary>
     /// The leaf certificates in the staging folder. The dictionary key is the member name and the certificate name, such as
     /// <c>etcd/peer</c>.
@@ -65,6 +70,9 @@ internal sealed record StagedFacts(string Path)
 /// <param name="Hosts">The hosts that could be inspected.</param>
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
+    // Every rule asks for the role of every host many times. A field would not work, because a copy made with "with" would keep its value.
+    private static readonly ConditionalWeakTable<ClusterFacts, ClusterIdentity> Identities = [];
+
     /// <summary>The ID of the etcd cluster that is running with a quorum on the topology's hosts; null if there is no quorum.</summary>
     public string? RunningClusterId { get; init; }
 
@@ -90,6 +98,14 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
+
+    /// <summary>What the topology, the staging folder and the hosts' records know about the cluster.</summary>
+    public ClusterIdentity Identity => Identities.GetValue(this, facts => facts.FindIdentity());
+
+    /// <summary>The revisions that the staging folder, the hosts' records and the scheduled backups show.</summary>
+    public ClusterHistory History => Hosts.Aggregate(
+        new ClusterHistory(Identity).With("the staging folder", Staged.Record is { } record ? [record] : []),
+        (history, host) => history.With(host.Member, host.Backups).With(host.Member.Name, host.Records));
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
@@ -134,24 +150,31 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public EtcdClusterMember? EntryAt(EtcdMember member)
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
 
+    public Ownership OwnerOf(InspectedHost host)
+    {
+        // A host that was unreachable lacks the records that were written meanwhile, but the other hosts have them.
+        bool isRecorded = host.ClusterId is not null && Hosts.Any(other => other.Records.Any(
+            record => record.ClusterId == host.ClusterId && record.Uid == Identity.Uid
+                && (other.ClusterId == host.ClusterId || host.Identity.Uid is null)));
+        return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
+    }
+
     public HostRole RoleOf(InspectedHost host)
     {
-        // Check whether the peer certificate on the host is identical to this member's peer certificate in the staging folder. If it is, do
-        // not treat the host as part of another cluster, even if its etcd data has a different cluster ID. The cluster ID alone is not
-        // reliable, because restoring a snapshot changes the cluster ID but keeps the certificates.
-        const string Peer = KubeadmCertificates.PeerName;
-        string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
-        bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
+        Ownership owner = OwnerOf(host);
         if (host.ClusterId is { } id)
         {
-            bool isInUse = host.IsInstalled || (peer is not null && ClusterId is not null);
-            return id == ClusterId ? HostRole.Member
-                : isInUse && !hasOwnCertificate && !KnowsMembers(host) ? HostRole.Foreign
+            // With etcd's default token, a later cluster on the same addresses has the same ID, and only its CA differs.
+            bool isOtherCluster = owner == Ownership.Foreign
+                || (owner == Ownership.Unknown && Topology.ClusterUid is not null && TrustsStagedCa(host) == false);
+            bool isInUse = host.IsInstalled || (host.Certificates.ContainsKey(KubeadmCertificates.PeerName) && ClusterId is not null);
+            return id == ClusterId && !isOtherCluster ? HostRole.Member
+                : isInUse && owner != Ownership.Ours ? HostRole.Foreign
                 : HostRole.Leftover;
         }
 
         return host.Etcd.Settings is not { } settings ? HostRole.Empty
-            : IsTokenKnown && !HasToken(host) && !hasOwnCertificate && TrustsStagedCa(host) != true ? HostRole.Foreign
+            : IsTokenKnown && !HasToken(host) && owner != Ownership.Ours && !CouldJoin(host) ? HostRole.Foreign
             : NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
                 || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir") ? HostRole.Unknown
             : HostRole.Empty;
@@ -160,11 +183,28 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    // Checks whether the etcd configuration on a host lists one of this cluster's current members as a peer. If it does, the host cannot
-    // belong to a different etcd cluster.
-    private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
-        && TrustsStagedCa(host) == true
-        && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));
+    // A host without data can disturb this cluster if it has the cluster's CA, unless its records show that it belongs to another one.
+    private bool CouldJoin(InspectedHost host)
+        => TrustsStagedCa(host) == true && (Identity.Uid is null || host.Records.All(record => record.Uid == Identity.Uid));
+
+    private ClusterIdentity FindIdentity()
+    {
+        string? id = ClusterId;
+        ClusterRecord[] records = [.. Hosts.SelectMany(host => host.Records)];
+        string? uid = Topology.ClusterUid ?? records.FirstOrDefault(record => record.ClusterId == id)?.Uid;
+        string[] earlier = [.. records.Where(record => record.Uid == uid && record.ClusterId != id).Select(record => record.ClusterId)];
+        ClusterIdentity known = ClusterIdentity.Of(
+            Topology with { ClusterId = id }, Staged.Ca,
+            Staged.Leaves.Where(leaf => leaf.Key.Name == KubeadmCertificates.PeerName).Select(leaf => leaf.Value));
+        IEnumerable<string> memberIds = Hosts.Where(h => h.ClusterId == id && (h.Identity.Uid ?? uid) == uid).Select(h => h.MemberId)
+            .OfType<string>();
+        return known with
+        {
+            Uid = uid,
+            ClusterIds = [.. known.ClusterIds, .. earlier],
+            UniqueValues = [.. known.UniqueValues, .. earlier, .. memberIds],
+        };
+    }
 
     private bool IsOfThisBuild(InspectedHost host) => host.ClusterId is { } id && (IsTokenKnown
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))

@@ -82,6 +82,10 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// <summary>Whether the command may run on a read-only cluster.</summary>
     public bool WorksOnReadOnlyCluster { get; init; }
 
+    /// <summary>Whether the command can give the cluster a new host or a new cluster ID.</summary>
+    public bool InstallsMembers => Operation is ClusterOperation.Install or ClusterOperation.AddMember or ClusterOperation.RepairMember
+        or ClusterOperation.Restore or ClusterOperation.Migrate;
+
     /// <summary>Returns the backup schedule that the command writes to hosts; null if it writes none.</summary>
     public EtcdBackupScheduleSettings? ScheduleFor(EtcdTopology topology) => Operation switch
     {

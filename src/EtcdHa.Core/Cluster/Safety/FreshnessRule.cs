@@ -72,7 +72,7 @@ internal static class FreshnessRule
     private static string? NewerClusterId(ClusterFacts facts)
     {
         IGrouping<string?, InspectedHost>? newer = facts.Hosts
-            .Where(h => h is { IsInstalled: true, ClusterId: { } id } && id != facts.ClusterId && facts.TrustsStagedCa(h) == true)
+            .Where(h => h.IsInstalled && facts.RoleOf(h) == HostRole.Leftover)
             .GroupBy(h => h.ClusterId).MaxBy(group => (group.Key == facts.RunningClusterId, group.Count()));
 
         // The cluster that has a quorum is the current one, however many of the topology's hosts have other data.

@@ -16,7 +16,7 @@ internal static class HostIdentityRule
     /// Returns an error if the host belongs to a different etcd cluster than the topology describes. Otherwise returns null.
     /// </summary>
     public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
-        ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host), facts.Refresh)
+        ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host))
         {
             Subject = host.Member,
         }

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
@@ -17,6 +18,13 @@ internal sealed partial record InspectedHost(
     IReadOnlyDictionary<OperationKind, string> Operations)
 {
     public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
+
+    public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
+
+    public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
+
+    public ClusterIdentity Identity
+        => ClusterIdentity.OfHost(ClusterId, Records, Ca, Certificates.GetValueOrDefault(KubeadmCertificates.PeerName));
 
     /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none.</summary>
     public string? KubeadmConfig { get; init; }
@@ -60,12 +68,17 @@ internal sealed partial record InspectedHost(
             KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
-        return new("", Read) { Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts] };
+        return new("", Read)
+        {
+            Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query],
+        };
 
         InspectedHost Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
                 AppliedSettings = answer.Of(decisions),
+                Records = answer.Of(ClusterRecord.Query),
+                Backups = answer.Of(ScheduledBackup.Query),
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null
                     : answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
             };

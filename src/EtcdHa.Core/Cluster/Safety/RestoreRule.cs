@@ -36,38 +36,4 @@ internal static class RestoreRule
     /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>
     public static bool IsRestored(EtcdTopology topology, StoredData data) => data is { Ids: { } ids, Restore: { } restore }
         && ids.ClusterId == EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null });
-
-    /// <summary>Checks whether a host that a restore leaves still has a member of the cluster, from before or after any restore.</summary>
-    /// <param name="cas">The CA files that the cluster is known to have had.</param>
-    /// <returns>Null if the host has the member's name, and nothing else can be compared.</returns>
-    public static bool? HasOldMember(InspectedHost host, EtcdTopology original, IReadOnlyList<PlacedCertificate> cas)
-    {
-        if (host.ClusterId is { } id && id == original.ClusterId)
-        {
-            return true;
-        }
-
-        if (host.Etcd.Settings is not { } settings || settings["name"] != host.Member.Name)
-        {
-            return false;
-        }
-
-        if (EtcdIds.AreUnique(original) && settings[MemberArguments.InitialClusterToken] == original.InitialClusterToken)
-        {
-            return true;
-        }
-
-        return host.Ca is { } ca && cas.Count > 0 ? cas.Any(ca.Overlaps) : null;
-    }
-
-    /// <summary>
-    /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another
-    /// cluster. The check compares the members' peer URLs rather than their IDs, because each restore gives the members new IDs.
-    /// </summary>
-    public static string? WhyForeign(EtcdSnapshot snapshot, EtcdTopology topology)
-    {
-        string[] peers = [.. snapshot.Members.SelectMany(m => m.PeerUrls)];
-        return topology.Members.Any(m => peers.Contains(m.PeerUrl(topology)))
-            ? null : "the snapshot comes from another cluster, whose members have the peer URLs " + string.Join(", ", peers);
-    }
 }

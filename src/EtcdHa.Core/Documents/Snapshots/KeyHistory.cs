@@ -1,5 +1,7 @@
 using System.Collections;
 using System.Numerics;
+using System.Text;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
@@ -11,6 +13,8 @@ internal sealed class KeyHistory
     // The maximum number of slots in the hash table that tracks a snapshot's etcd keys. It limits the table to 24 MB. If the keys do not
     // fit into the table, the snapshot is read in several passes.
     private const int MaxSlots = 1 << 21;
+
+    private static readonly byte[] UidKey = Encoding.UTF8.GetBytes(ClusterUid.Key);
 
     private readonly Stream _snapshot;
     private readonly long _revision;
@@ -50,6 +54,9 @@ internal sealed class KeyHistory
 
     /// <summary>The number of etcd keys that exist in the snapshot at the revision that was passed to the constructor.</summary>
     public long Keys { get; private set; }
+
+    /// <summary>The value of <see cref="ClusterUid.Key"/>; null if that key is missing or invalid.</summary>
+    public string? Uid { get; private set; }
 
     /// <summary>
     /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
@@ -125,6 +132,10 @@ internal sealed class KeyHistory
             _outdated[number] = entry.IsDeletion;
             Keys += entry.IsDeletion || entry.Key.IsEmpty ? 0 : 1;
             _hasEmptyKey |= entry.Key.IsEmpty;
+            if (entry.Key.SequenceEqual(UidKey))
+            {
+                Uid = ClusterUid.Parse(Encoding.UTF8.GetString(entry.Value));
+            }
         });
     }
 

@@ -17,7 +17,7 @@ internal static class SnapshotReader
         {
             EtcdSnapshot content = SnapshotContent.Read(snapshot, read, cancellationToken);
             var history = new KeyHistory(snapshot, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken);
-            return content with { Keys = history.Keys, DataHash = history.Hash(content.CompactRevision) };
+            return content with { Keys = history.Keys, ClusterUid = history.Uid, DataHash = history.Hash(content.CompactRevision) };
         }
         catch (SnapshotDamageException e)
         {

@@ -22,6 +22,9 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private const string PartExtension = ".cluster.part";
     private const string KeepMarker = ".keep";
 
+    // No cluster reaches this revision in centuries. A restore starts above every backup's revision, so a larger one could overflow.
+    private const long MaxRevision = 1L << 56;
+
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
@@ -71,13 +74,14 @@ internal sealed partial class BackupFiles(string snapshotPath)
         return files;
     }
 
-    /// <summary>Returns the backups in a folder, newest first.</summary>
+    /// <summary>Returns the backups in a folder, in the order of <see cref="BackupRetention.ByCluster"/>.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
-    public static IReadOnlyList<EtcdBackup> FindIn(string folder) =>
-    [
-        .. Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read())
-            .OfType<EtcdBackup>().OrderByDescending(b => (b.Time, b.Revision)),
-    ];
+    public static IReadOnlyList<EtcdBackup> FindIn(string folder)
+    {
+        IEnumerable<EtcdBackup?> backups =
+            Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read());
+        return [.. BackupRetention.ByCluster(backups.OfType<EtcdBackup>()).SelectMany(cluster => cluster)];
+    }
 
     /// <summary>Returns the temporary folders that interrupted backups left behind more than a day ago.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
@@ -128,11 +132,15 @@ internal sealed partial class BackupFiles(string snapshotPath)
         }
     }
 
+    /// <summary>Returns the backup that a snapshot is part of; null if there is none, or if its files describe another snapshot.</summary>
+    public static EtcdBackup? Of(EtcdSnapshot snapshot)
+        => new BackupFiles(snapshot.Path).Read() is { } backup && backup.Snapshot.Sha256 == snapshot.Sha256 ? backup : null;
+
     /// <summary>Reads the backup's description from its files. Returns null if the snapshot or backup.json is missing.</summary>
     public EtcdBackup? Read()
     {
         string? path = Variants.FirstOrDefault(File.Exists);
-        if (path is null || ReadRecord() is not { } backup)
+        if (path is null || ReadRecord() is not { Snapshot: not null } backup || DataPosition.Of(backup.Snapshot).Revision > MaxRevision)
         {
             return null;
         }
@@ -157,7 +165,15 @@ internal sealed partial class BackupFiles(string snapshotPath)
         return backup with
         {
             Path = path,
-            Snapshot = backup.Snapshot with { Path = path, Findings = findings, Compression = compression },
+            ClusterId = backup.ClusterId is { } id && EtcdIds.IsHex(id) ? id : null,
+            ClusterUid = ClusterUid.Parse(backup.ClusterUid),
+            Snapshot = backup.Snapshot with
+            {
+                Path = path,
+                Findings = findings,
+                Compression = compression,
+                ClusterUid = ClusterUid.Parse(backup.Snapshot.ClusterUid),
+            },
             Topology = topology,
             MissingFiles = [.. expected.Where(f => !File.Exists(f))],
         };

@@ -1,23 +1,71 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>The retention policy, which decides which backups are kept.</summary>
-/// <param name="Last">The number of most recent backups to keep. At least one is always kept.</param>
+/// <param name="Last">The number of backups with the highest revisions to keep. At least one is always kept.</param>
 /// <param name="Hourly">The number of hourly backups to keep. An hourly backup is the newest backup of one hour. Hours without a backup are
 /// not counted.</param>
 /// <param name="Daily">The number of daily backups to keep. A daily backup is the newest backup of one day in UTC.</param>
 /// <param name="Weekly">The number of weekly backups to keep. A weekly backup is the newest backup of one ISO week in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
+    /// <summary>A backup from the future was taken with a wrong clock, so it is not the cluster's last backup.</summary>
+    public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
+
     /// <summary>
-    /// Returns the backups that the retention policy does not keep. The backups of each cluster are evaluated separately. A cluster's
-    /// newest intact backup is always kept. If a cluster has no intact backup, all of its backups are kept.
+    /// Groups backups by cluster, and sorts each group so that the newest data comes first. The time decides only between equal revisions,
+    /// because a member without a leader can take a late backup of old data.
+    /// </summary>
+    public static IEnumerable<EtcdBackup[]> ByCluster(IEnumerable<EtcdBackup> backups) =>
+        from backup in backups
+        group backup by ClusterIdentity.Of(backup).Name into cluster
+        let history = HistoryOf(cluster)
+        orderby cluster.Max(b => b.Time) descending
+        select cluster.OrderByDescending(b => (history.RankOf(KnownRevision.Of(b)), b.Time)).ToArray();
+
+    /// <summary>
+    /// Returns the backups that the retention policy does not keep. The backups of each cluster ID are counted separately, and the intact
+    /// one with the highest revision is always kept. All are kept if none is intact, or while the cluster has lost data.
     /// </summary>
     /// <param name="isIntact">A function that checks whether a previously verified backup is still intact.</param>
-    public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
-        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId)
-            .SelectMany(g => SelectForDeletionInCluster([.. g], isIntact))];
+    /// <param name="warn">Receives a warning for each cluster that has lost data.</param>
+    public IReadOnlyList<EtcdBackup> SelectForDeletion(
+        IReadOnlyList<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact, Action<string> warn)
+    {
+        List<EtcdBackup> outdated = [];
+        foreach (EtcdBackup[] cluster in ByCluster(backups))
+        {
+            if (ShowingDataLoss(cluster, backups) is { } late)
+            {
+                warn($"No backup of {late.Cluster} is removed, because {late.Path} lacks data that the cluster had before. "
+                    + "Run Get-EtcdCluster with -BackupPath.");
+                continue;
+            }
+
+            outdated.AddRange(cluster.GroupBy(b => b.ClusterId).SelectMany(same => SelectForDeletionInCluster([.. same], isIntact)));
+        }
+
+        return outdated;
+    }
+
+    private static ClusterHistory HistoryOf(IEnumerable<EtcdBackup> cluster)
+        => new ClusterHistory(new(Uid: null)).With(cluster.Select(KnownRevision.Of));
+
+    // Returns the cluster's last backup with a leader if it lacks earlier data. An accepted loss continues with the same ID and a new UID.
+    private EtcdBackup? ShowingDataLoss(EtcdBackup[] cluster, IEnumerable<EtcdBackup> all)
+    {
+        if (cluster.Where(b => b.HasLeader && b.Time < Now.AddHours(1)).MaxBy(b => b.Time) is not { } last
+            || all.Any(b => b.ClusterId == last.ClusterId && b.Time > last.Time && b.ClusterUid != (last.ClusterUid ?? b.ClusterUid)))
+        {
+            return null;
+        }
+
+        KnownRevision revision = KnownRevision.Of(last);
+        bool isBehind = cluster.Any(b => b.ClusterId == last.ClusterId && KnownRevision.Of(b).Revision > revision.Revision);
+        return isBehind || HistoryOf(cluster).IsAfterLoss(revision) ? last : null;
+    }
 
     private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isIntact)
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
@@ -9,6 +10,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Topology;
@@ -40,9 +42,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             RequireNotExists(new BackupFiles(path));
         }
 
-        ClusterView view = await context.ObserveAsync([], cancellationToken);
-        EtcdQuorumMember[] order = OrderSources(view);
-        return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
+        Task<HostFiles> inspection = ObserveHostsAsync(cancellationToken);
+        Task<ClusterView> observation = context.ObserveAsync([], cancellationToken);
+        await Task.WhenAll(observation, inspection);
+        HostFiles found = await inspection;
+        BackedUpCluster cluster = await ObserveClusterAsync(await observation, found, FolderOf(path), cancellationToken);
+        EtcdQuorumMember[] order = OrderSources(cluster);
+        return await WriteAsync(path, found, part => SaveAsync(cluster, order, part, cancellationToken), cancellationToken);
     }
 
     /// <summary>
@@ -63,29 +69,31 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // Sort each cluster's backups by etcd revision, because the latest backup does not always have the newest data. A host's clock may
-        // have been wrong, or the backup may come from a member that lagged behind. Also remove duplicate paths, because several hosts may
-        // share one backup folder.
+        // The latest backup does not always have the newest data: a clock may have been wrong, the member may have had no leader, or the
+        // cluster may have lost its data. Several hosts may share one backup folder.
+        ClusterIdentity own = ClusterIdentity.Of(context.Topology);
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
             .. found.SelectMany(f => f.Host.Backups, (f, backup) => (f.Member, Backup: backup)).DistinctBy(f => f.Backup.Path)
-                .GroupBy(f => f.Backup.ClusterId)
-                .OrderByDescending(g => g.Key == current).ThenByDescending(g => g.Max(f => f.Backup.Time))
-                .SelectMany(g => g.OrderByDescending(f => f.Backup.Revision).ThenByDescending(f => f.Backup.Time)),
+                .GroupBy(f => ClusterIdentity.Of(f.Backup).Name)
+                .OrderByDescending(g => g.Any(f => own.Owns(ClusterIdentity.Of(f.Backup)) == Ownership.Ours))
+                .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
+                .SelectMany(g => g.OrderByDescending(f => (!f.Backup.IsAfterDataLoss, f.Backup.Revision, f.Backup.Time))),
         ];
         if (newest.Length == 0)
         {
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Download the backup with the latest time in addition to the backups with the highest etcd revisions. A manual restore can lower
-        // the cluster's revision, so the latest backup may hold the current data even though older backups have higher revisions.
+        // Download the latest backup too. After a data loss, only that backup has the current data, and it stops the retention here.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
-        ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
+        ScheduledBackup? last = newest.Select(f => f.Backup)
+            .TakeWhile(b => ClusterIdentity.Of(b).Name == ClusterIdentity.Of(newest[0].Backup).Name)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
         List<EtcdBackup> there = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
-        ClusterView? view = null;
+        HostFiles? files = null;
+        BackedUpCluster? cluster = null;
         int good = 0;
         void Report(EtcdBackup backup)
         {
@@ -112,18 +120,21 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            if (current is not null && backup.ClusterId != current)
+            files ??= await ObserveHostsAsync(cancellationToken);
+            cluster ??= await ObserveClusterAsync(await ObserveAsync(cancellationToken), files, folder, cancellationToken);
+            if (cluster.History.Cluster.Owns(ClusterIdentity.Of(backup)) != Ownership.Ours
+                && backup.ClusterId != (current ?? backup.ClusterId))
             {
                 context.Events.Warning(
-                    $"The backup {backup.Path} on member {member} contains the data of another cluster (ID {backup.ClusterId}). However, "
+                    $"The backup {backup.Path} on member {member} has the data of the cluster {ClusterIdentity.Of(backup).Name}. However, "
                         + $"the topology and manifests saved with the backup describe the current cluster (ID {current}).");
             }
 
-            view ??= await ObserveAsync(cancellationToken);
             EtcdBackup copy;
             try
             {
-                copy = await WriteAsync(folder, part => FetchAsync(view, member, backup, part, cancellationToken), cancellationToken);
+                copy = await WriteAsync(
+                    folder, files, part => FetchAsync(cluster, member, backup, part, cancellationToken), cancellationToken);
             }
             catch (EtcdHaException e) when (e is not EtcdStagingException)
             {
@@ -156,24 +167,38 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
+    private async Task<BackedUpCluster> ObserveClusterAsync(
+        ClusterView view, HostFiles found, string folder, CancellationToken cancellationToken)
+    {
+        string? ca = found.Ca ?? context.Staging.Files.ReadText(context.Staging.CaCertificatePath);
+        BackedUpCluster cluster = await BackedUpCluster.ObserveAsync(
+            context, view, [.. found.Answers], ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256,
+            Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [], cancellationToken);
+        if (cluster.Loss is { } loss)
+        {
+            context.Events.Warning(
+                $"The cluster has lost data: {loss.Evidence}. Keep the earlier backups, and run Get-EtcdCluster with -BackupPath.");
+        }
+
+        return cluster;
+    }
+
     private static bool IsFile(string path) => BackupFiles.CompressionOf(path) is not null;
 
+    private static string FolderOf(string path) => IsFile(path) ? Path.GetDirectoryName(path)! : path;
+
     private async Task<EtcdBackup> WriteAsync(
-        string path, Func<string, Task<EtcdBackup>> save, CancellationToken cancellationToken)
+        string path, HostFiles found, Func<string, Task<EtcdBackup>> save, CancellationToken cancellationToken)
     {
-        bool isFile = IsFile(path);
-        string folder = isFile ? Path.GetDirectoryName(path)! : path;
+        string folder = FolderOf(path);
         string part = BackupFiles.NewTemporaryFolder(folder);
         bool isSaved = false;
         try
         {
             StagingFiles.CreatePrivateFolder(part);
-            Task<HostFiles> inspection = ObserveHostsAsync(cancellationToken);
-            Task<EtcdBackup> saving = save(part);
-            await Task.WhenAll(saving, inspection);
-            (EtcdBackup backup, HostFiles found) = (await saving, await inspection);
+            EtcdBackup backup = await save(part);
             EtcdCompression compression = BackupFiles.CompressionOf(path) is { } named and not EtcdCompression.None ? named : Compression;
-            BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
+            BackupFiles files = IsFile(path) ? new(path) : BackupFiles.NewIn(folder, backup);
             if (compression != EtcdCompression.None)
             {
                 backup = await CompressAsync(part, backup, compression, Path.GetFileName(files.SnapshotPath), cancellationToken);
@@ -258,13 +283,15 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
     // Returns the members from which a snapshot can be taken, in order of preference. Healthy members come first, because they are up to
     // date: each has just answered a linearizable read. Among the healthy members, the leader comes first, because it has the latest
-    // commits.
-    private EtcdQuorumMember[] OrderSources(ClusterView view)
+    // commits. A member that has kept data that the others have lost comes before all of them.
+    private EtcdQuorumMember[] OrderSources(BackedUpCluster cluster)
     {
+        ClusterView view = cluster.View;
         EtcdQuorumMember[] able =
         [
             .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
-                .OrderByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
+                .OrderByDescending(m => cluster.HasKeptData(m.Member!))
+                .ThenByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
                 .ThenByDescending(m => m.Health?.RaftAppliedIndex),
         ];
         if (able.Length == 0)
@@ -283,8 +310,14 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     }
 
     private async Task<EtcdBackup> SaveAsync(
-        ClusterView view, EtcdQuorumMember[] order, string folder, CancellationToken cancellationToken)
+        BackedUpCluster cluster, EtcdQuorumMember[] order, string folder, CancellationToken cancellationToken)
     {
+        ClusterView view = cluster.View;
+        if (cluster is { Loss: null, Id: { } id })
+        {
+            await ClusterRecorder.RecordInEtcdAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
+        }
+
         string path = Path.Combine(folder, SnapshotName);
         for (int i = 0; ; i++)
         {
@@ -302,7 +335,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                     member, came < all ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
                 EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
                     context.Etcd, context.Topology, member, path, Report, cancellationToken);
-                EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
+                EtcdSnapshot snapshot =
+                    await CheckAsync(cluster.HasKeptData(member) ? null : view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
                 // Take a new snapshot from the next member in two cases. The first case is a damaged snapshot. The second case is a
@@ -316,7 +350,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                     continue;
                 }
 
-                return Backup(member, time, view.Quorum.ClusterId ?? order[i].Health?.ClusterId, snapshot);
+                // A member that has missed a restore, or that runs in another cluster, has its own cluster ID.
+                string? clusterId = order[i].Health?.ClusterId ?? cluster.Id;
+                return Backup(member, time, clusterId, clusterId == cluster.Id ? cluster.Uid : snapshot.ClusterUid, snapshot) with
+                {
+                    HasLeader = order[i].ServingState == EtcdServingState.Serving,
+                    IsAfterDataLoss = cluster.Loss is not null && !cluster.HasKeptData(member),
+                };
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)
             {
@@ -326,7 +366,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     }
 
     private async Task<EtcdBackup> FetchAsync(
-        ClusterView view, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
+        BackedUpCluster cluster, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
     {
         string path = Path.Combine(folder, SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
@@ -336,16 +376,31 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         await SnapshotFile.WriteAsync(
             path, async file => sha256 = await source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
         context.Events.Progress(member, "Checking the snapshot");
-        EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
-        return snapshot.Sha256 == sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(
+
+        // Members that have lost data, or that were restored since, would call a good backup different.
+        bool isComparable = cluster.Loss is null && backup.ClusterId == cluster.Id;
+        EtcdSnapshot snapshot = await CheckAsync(
+            isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
+        if (snapshot.Sha256 != sha256)
+        {
+            throw new EtcdClusterException(
                 EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
+        }
+
+        string? uid = backup.Uid ?? snapshot.ClusterUid ?? (backup.ClusterId == cluster.Id ? cluster.Uid : null);
+        return Backup(member, backup.Time, backup.ClusterId, uid, snapshot) with
+        {
+            HasLeader = backup.HasLeader,
+            IsAfterDataLoss = backup.IsAfterDataLoss,
+        };
     }
 
+    /// <param name="view">The members to compare the snapshot with; null for none.</param>
     private async Task<EtcdSnapshot> CheckAsync(
-        ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
+        ClusterView? view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
-        EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
+        EtcdSnapshot snapshot = view is null ? read
+            : await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
         if (snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch)
         {
             context.Events.Warning(
@@ -360,15 +415,16 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         return snapshot;
     }
 
-    private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, EtcdSnapshot snapshot) => new()
+    private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, string? uid, EtcdSnapshot snapshot) => new()
     {
         Path = SnapshotName,
         Cluster = context.Topology.ToString(),
         ClusterId = clusterId,
+        ClusterUid = uid,
         Time = time,
         Source = source.Name,
         Snapshot = snapshot with { Path = SnapshotName },
-        Topology = context.Topology,
+        Topology = context.Topology with { ClusterId = context.Topology.ClusterId ?? clusterId, ClusterUid = uid },
     };
 
     // Reads the host files that a backup stores along with the snapshot, such as the members' manifests. An unreachable host causes only a
@@ -385,7 +441,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
             HostSession session = await context.Hosts.OpenAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
-            HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);
+            HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query], token);
+            found.Answers.Add((member, answer));
             if (answer.Of(texts).TryGetValue(caPath, out string? ca))
             {
                 found.Ca = ca;
@@ -418,6 +475,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     private sealed class HostFiles
     {
         public string? Ca { get; set; }
+
+        public ConcurrentBag<(EtcdMember, HostAnswer)> Answers { get; } = [];
         public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
         public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
     }

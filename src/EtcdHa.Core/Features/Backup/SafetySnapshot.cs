@@ -21,8 +21,7 @@ internal static class SafetySnapshot
     /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     /// <param name="keep">The path of an earlier snapshot that must not be deleted to make room.</param>
-    /// <returns>The path of the snapshot.</returns>
-    public static async Task<string> SaveAsync(
+    public static async Task<EtcdSnapshot> SaveAsync(
         ClusterContext context, EtcdMember? without, CancellationToken cancellationToken, string? keep = null)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
@@ -43,7 +42,7 @@ internal static class SafetySnapshot
             context.Events.Verbose($"{old}: {EtcdChange.Removed}");
         }
 
-        return path;
+        return saved with { Path = path };
     }
 
     /// <summary>

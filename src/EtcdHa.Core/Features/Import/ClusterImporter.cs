@@ -11,6 +11,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
@@ -89,10 +90,14 @@ internal sealed partial class ClusterImporter(
             });
         string config = first.Files.KubeadmConfig ?? "";
         (EtcdMember, string)[] caKeys = [.. found.Select(host => (host.Via, KeyPathOf(host.Files)))];
+        string? clusterId = hasOwnData ? EtcdIds.Hex(first.DataIds!.Value.ClusterId) : health?.ClusterId ?? known.ClusterId;
         EtcdTopology topology = WithKubelet(read.Topology, found) with
         {
             Name = known.Name,
-            ClusterId = hasOwnData ? EtcdIds.Hex(first.DataIds!.Value.ClusterId) : health?.ClusterId ?? known.ClusterId,
+            ClusterId = clusterId,
+            ClusterUid = clusterId is null ? null
+                : await FindUidAsync(hosts, clusterId, isAnswering ? first : null, found, cancellationToken)
+                    ?? ClusterUid.Derive(clusterId, new PlacedCertificate(ca, default).Document?.Sha256),
             Ssh = known.Ssh,
             ThroughSsh = known.ThroughSsh,
             CisHardening = known.CisHardening,
@@ -157,6 +162,25 @@ internal sealed partial class ClusterImporter(
 
         // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
+    }
+
+    // The hosts' records come first, because they survive the loss of the data.
+    private async Task<string?> FindUidAsync(
+        ClusterHosts hosts, string clusterId, FoundHost? answering, FoundHost[] found, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ClusterRecord>[] records = await Task.WhenAll(found.Select(
+            async host => await (await hosts.OpenAsync(host.Via, cancellationToken)).QueryAsync(ClusterRecord.Query, cancellationToken)));
+        string? uid = records.SelectMany(host => host).Where(record => record.ClusterId == clusterId).MaxBy(r => r.Revision)?.Uid;
+        try
+        {
+            uid ??= answering is null ? null : (await ReadUidAsync(hosts, answering.Via, answering.Files, cancellationToken)).Uid;
+        }
+        catch (EtcdClusterException)
+        {
+            // A user who may not read the key may not write it either, so the derived UID is the cluster's.
+        }
+
+        return uid ?? (clusterId == known.ClusterId ? known.ClusterUid : null);
     }
 
     private static async Task<EtcdBackupScheduleSettings?> FindScheduleAsync(
@@ -368,6 +392,13 @@ internal sealed partial class ClusterImporter(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
         => QueryAsync(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
+            cancellationToken);
+
+    /// <summary>Reads the UID key from the etcd on one host, with that host's client certificate.</summary>
+    public Task<UidKey> ReadUidAsync(ClusterHosts hosts, EtcdMember seed, ObservedHost first, CancellationToken cancellationToken)
+        => QueryAsync(
+            hosts, seed, first,
+            (probe, endpoint, access) => probe.CallAsync(known, endpoint, UidKey.Read(needsQuorum: false), access, cancellationToken),
             cancellationToken);
 
     /// <summary>Checks the health of the etcd on one host, with that host's client certificate.</summary>

@@ -1,51 +1,55 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>
-/// Determines which cluster an outdated topology describes. This is needed because the topology's hosts may now belong to different
-/// clusters.
-/// </summary>
+/// <summary>The hosts whose data has one cluster ID.</summary>
+/// <param name="Uid">The UID in the hosts' records or in etcd; null if there is none.</param>
+internal sealed record SurveyedCluster(string Id, string? Uid, IReadOnlyList<SurveyedHost> Hosts, bool HasQuorum)
+{
+    public string Name => Uid ?? Id;
+}
+
+/// <summary>Chooses the cluster that a refresh follows. The hosts of an outdated topology may now belong to different clusters.</summary>
 internal static class ClusterRecognition
 {
-    /// <summary>
-    /// Determines the current cluster ID for an outdated topology, from the data on the topology's hosts. Returns null if none of these
-    /// hosts can be shown to still belong to the topology's cluster.
-    /// </summary>
-    /// <param name="stale">The outdated topology.</param>
-    /// <param name="ca">The CA certificate in the staging folder, or null.</param>
-    /// <param name="hosts">The hosts of that topology that responded.</param>
-    /// <param name="withQuorum">The IDs of the clusters that have a quorum.</param>
-    public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts, params string[] withQuorum)
+    /// <summary>Returns null if no host can be shown to belong to the topology's cluster or to the named one.</summary>
+    /// <param name="known">What the outdated topology and its staging folder know about the cluster.</param>
+    /// <param name="named">The UID or ID of the cluster that the operator wants to follow; null for the topology's.</param>
+    public static SurveyedCluster? Identify(EtcdTopology stale, ClusterIdentity known, IEnumerable<SurveyedCluster> found, string? named)
     {
-        IGrouping<string, SurveyedHost>[] clusters =
-            [.. hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!).OrderByDescending(g => g.Count())];
-        IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
-            g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
+        SurveyedCluster[] clusters = [.. found.OrderByDescending(cluster => cluster.Hosts.Count)];
+        SurveyedCluster[] own = [.. clusters.Where(cluster => named is null ? IsOwn(cluster) : cluster.Name == named)];
 
-        // A restore changes the cluster ID, so also recognize the cluster by its CA and member names, which a restore keeps. A host that
-        // was not restored still has the old ID. So if the hosts report different cluster IDs, prefer the cluster that has a quorum, and
-        // then the ID that most hosts report.
-        string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
-        IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
-        string? id = related.Where(g => withQuorum.Contains(g.Key)).MaxBy(g => g == known)?.Key
-            ?? related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
-        if (id is not null)
+        // A host that missed a restore still has the old ID.
+        return own.Where(cluster => cluster.HasQuorum).MaxBy(HasKnownId) ?? own.FirstOrDefault(IsMajority) ?? own.FirstOrDefault(HasKnownId)
+            ?? (own is [var only] ? only : null);
+
+        bool IsOwn(SurveyedCluster cluster)
         {
-            return id;
+            // A topology that has never been installed or imported is only a list of hosts. Its refresh is an import.
+            if (known is { Uid: null, ClusterIds: [], Cas: [] })
+            {
+                return IsMajority(cluster);
+            }
+
+            Ownership[] owners = [.. cluster.Hosts.Select(h => known.Owns(h.Identity with { Uid = h.Identity.Uid ?? cluster.Uid }))];
+            return owners.Contains(Ownership.Ours) || (!owners.Contains(Ownership.Foreign) && HasKnownId(cluster) && known.Cas.Count == 0);
         }
 
-        // After both a restore and a CA replacement, the cluster has a new ID and a new CA, and can be recognized only by its member names.
-        // Another cluster could use the same names, so rely on the names only if every host of the topology has responded.
-        if (clusters.Length > 0)
-        {
-            return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;
-        }
+        bool HasKnownId(SurveyedCluster cluster) => EtcdIds.AreKnown(stale)
+            ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(cluster.Id, 16))
+            : cluster.Id == stale.ClusterId;
 
-        // No host has etcd data from which the cluster ID could be read. Compute the ID from the etcd manifest on one of the hosts instead.
-        return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(ca)) is { } host ? IdOfManifest(stale, host) : null;
+        bool IsMajority(SurveyedCluster cluster) => cluster.Hosts.Count(HasListedName) > stale.Members.Count / 2;
+    }
 
-        bool IsMajority(IEnumerable<SurveyedHost> cluster) => cluster.Count(HasListedName) > stale.Members.Count / 2;
+    /// <summary>Returns the cluster that the manifests describe if no host has data; null if no host belongs to the cluster.</summary>
+    public static SurveyedCluster? WithoutData(EtcdTopology stale, ClusterIdentity known, IEnumerable<SurveyedHost> hosts)
+    {
+        SurveyedHost? host = hosts.FirstOrDefault(h => HasListedName(h) && (known.Owns(h.Identity) == Ownership.Ours
+            || (h.Records.Count == 0 && known.Cas.Intersect(h.Identity.Cas).Any())));
+        return host is null ? null : new(IdOfManifest(stale, host), known.Uid, [], HasQuorum: false);
     }
 
     private static bool HasListedName(SurveyedHost host) => (host.Name ?? host.Config?.NodeName) == host.Via.Name;

@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -22,6 +26,10 @@ internal sealed class ClusterRefresher(
     private readonly ConcurrentDictionary<string, SurveyedHost> _hosts = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
     private readonly List<string> _warnings = [];
+    private SurveyedCluster[] _clusters = [];
+
+    /// <summary>The UID or ID of the cluster to follow, if EtcdHa cannot confirm that it is the topology's.</summary>
+    public string? SourceCluster { get; init; }
 
     private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
@@ -40,12 +48,20 @@ internal sealed class ClusterRefresher(
         // belonged to another cluster that now runs on one of the topology's addresses, EtcdHa could import that cluster by mistake.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
-        string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
         EtcdTopology stale = isStagedOwn && given is { ClusterId: null, IsTokenGenerated: true }
             ? given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
             : given;
+        ClusterIdentity known = !isStagedOwn ? ClusterIdentity.Of(stale) : ClusterIdentity.Of(
+            stale with { ClusterId = stale.ClusterId ?? staged!.ClusterId, ClusterUid = stale.ClusterUid ?? staged!.ClusterUid },
+            StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
+            given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
+                .OfType<PlacedCertificate>());
         await SurveyAsync(given.Members, cancellationToken);
-        string id = ClusterRecognition.Identify(stale, ca, Hosts, await WithQuorumAsync(cancellationToken)) ?? throw NotFound();
+        _clusters = await ClustersAsync(cancellationToken);
+        SurveyedCluster cluster = (_clusters.Length > 0
+            ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
+            : ClusterRecognition.WithoutData(stale, known, Hosts)) ?? throw NotFound();
+        string id = cluster.Id;
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
         await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
 
@@ -57,6 +73,8 @@ internal sealed class ClusterRefresher(
             given with
             {
                 ClusterId = id,
+                ClusterUid = (SourceCluster is null ? known.Uid ?? cluster.Uid : cluster.Uid ?? known.Uid)
+                    ?? ClusterUid.Derive(id, new PlacedCertificate(current, default).Document?.Sha256),
                 CaKeyHost = CaKeyHostOf(members, CaKeyHostAmong([.. members.Select(m => m.Member)], isStagedOwn ? staged : null)),
                 BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.Decisions.Schedule)) ?? given.BackupSchedule,
                 InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
@@ -81,10 +99,11 @@ internal sealed class ClusterRefresher(
             [.. own.Select(h => (h.Via, ClusterImporter.KeyPathOf(h.Files)))]);
     }
 
-    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other)
-        => (one.ClusterId is not null && one.ClusterId == other.ClusterId)
-            || (EtcdIds.AreUnique(one) && one.InitialClusterToken == other.InitialClusterToken)
-            || one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address))) > one.Members.Count / 2;
+    // A refresh overwrites the staging folder, so files without a UID must share most of their members.
+    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other) => StagedTopology.IsSameCluster(one, other)
+        && ((one.ClusterId is not null && one.ClusterId == other.ClusterId)
+            || ClusterIdentity.Of(one).Owns(ClusterIdentity.Of(other)) == Ownership.Ours
+            || one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address))) > one.Members.Count / 2);
 
     private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
 
@@ -122,7 +141,8 @@ internal sealed class ClusterRefresher(
     private string Describe(string address) => _hosts.GetValueOrDefault(address) switch
     {
         null => _failures.GetValueOrDefault(address, "the host could not be reached").TrimEnd('.'),
-        { ClusterId: { } id } host => $"host {address} has the data of member {host.Name ?? host.MemberId} from cluster {id}",
+        { ClusterId: { } id } host => $"host {address} has the data of member {host.Name ?? host.MemberId} from cluster "
+            + (Array.Find(_clusters, cluster => cluster.Id == id)?.Name ?? id),
         _ => $"{address} has no etcd data",
     };
 
@@ -189,13 +209,22 @@ internal sealed class ClusterRefresher(
         ];
     }
 
-    // Returns the IDs of the clusters that have a quorum. They are needed only if the hosts have the data of different clusters.
-    private async Task<string[]> WithQuorumAsync(CancellationToken cancellationToken)
+    private async Task<SurveyedCluster[]> ClustersAsync(CancellationToken cancellationToken)
     {
-        bool isAmbiguous = Hosts.Select(h => h.ClusterId).OfType<string>().Distinct().Count() > 1;
-        EtcdEndpointHealth?[] rows = await Task.WhenAll(Hosts.Where(h => isAmbiguous && h.IsEtcdRunning)
-            .Select(h => TryAsync(h, hosts => importer.CheckAsync(hosts, h.Via, h.Files, cancellationToken))));
-        return [.. rows.Select(row => row?.HasQuorum == true ? row.ClusterId : null).OfType<string>()];
+        IGrouping<string, SurveyedHost>[] groups = [.. Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
+        return await Task.WhenAll(groups.Select(async group =>
+        {
+            // The quorum matters only if the hosts have the data of different clusters. A cluster that was restored by hand has no record.
+            SurveyedHost[] running = [.. group.Where(h => h.IsEtcdRunning)];
+            string? recorded = MostCommon(group.Select(h => h.Identity.Uid));
+            Task<EtcdEndpointHealth?[]> health = Task.WhenAll(running.Where(_ => groups.Length > 1)
+                .Select(h => TryAsync(h, hosts => importer.CheckAsync(hosts, h.Via, h.Files, cancellationToken))));
+            UidKey?[] keys = await Task.WhenAll(running.Where(_ => recorded is null)
+                .Select(h => TryAsync(h, hosts => importer.ReadUidAsync(hosts, h.Via, h.Files, cancellationToken))));
+            return new SurveyedCluster(
+                group.Key, recorded ?? MostCommon(keys.Select(key => key?.Uid)), [.. group],
+                (await health).Any(row => row?.HasQuorum == true));
+        }));
     }
 
     private async Task<T?> TryAsync<T>(SurveyedHost host, Func<ClusterHosts, Task<T>> query)

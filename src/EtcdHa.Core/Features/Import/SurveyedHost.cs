@@ -1,8 +1,10 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
@@ -26,6 +28,11 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
 
     public bool IsEtcdRunning { get; init; }
 
+    public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
+
+    public ClusterIdentity Identity => ClusterIdentity.OfHost(
+        ClusterId, Records, Placed(KubeadmCertificates.CaName), Placed(KubeadmCertificates.PeerName));
+
     public AppliedSettings Decisions { get; init; } = AppliedSettings.None;
 
     /// <summary>The host's kubeadmcfg.yaml; null if it is missing or invalid.</summary>
@@ -42,7 +49,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, via);
-        HostAnswer answer = await session.QueryAsync([query, texts, decisions], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([query, texts, decisions, ClusterRecord.Query], cancellationToken);
         HostEtcd etcd = answer.Of(query);
         string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
         var files = new ObservedHost(
@@ -54,6 +61,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
             ClusterId = etcd.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null,
             MemberId = etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null,
             IsEtcdRunning = etcd.Own.Count > 0,
+            Records = answer.Of(ClusterRecord.Query),
             Config = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null : TryRead(files),
             Decisions = answer.Of(decisions),
         };
@@ -62,6 +70,8 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
     /// <summary>Checks whether the host's etcd CA file contains at least one of the given PEM-encoded CA certificates.</summary>
     public bool Trusts(string? cas)
         => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
+
+    private PlacedCertificate? Placed(string name) => Certificates.TryGetValue(name, out string? pem) ? new(pem, default) : null;
 
     private static KubeadmEtcdConfig? TryRead(ObservedHost files)
     {

@@ -67,6 +67,9 @@ internal sealed class ClusterInstaller
     public bool StartsCluster
         => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;
 
+    /// <summary>Whether all members were installed and are healthy.</summary>
+    public bool IsVerified => _isVerified && _failures.Count == 0;
+
     public Phase Preflight => InstallPhase.Preflight(_context, Request, anyData: false, _planned.Facts);
 
     /// <summary>The steps of the installation and their outcomes so far.</summary>
@@ -168,7 +171,8 @@ internal sealed class ClusterInstaller
 
         if (!_context.Settings.IsDryRun)
         {
-            EtcdTopology recorded = TopologyRecorder.RecordFirstBuild(_run.Topology, _run.StagingPath, rows, _context.Events.Warning);
+            EtcdTopology recorded =
+                TopologyRecorder.RecordFirstBuild(_run.Topology, _run.StagingPath, rows, _context.Events.Warning, ClusterUid.New());
             _run = _run with { Topology = recorded };
         }
 

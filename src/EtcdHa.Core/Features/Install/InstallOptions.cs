@@ -9,6 +9,9 @@ internal sealed record InstallOptions
     /// <summary>Whether to run the Test-EtcdHost checks before the first change.</summary>
     public bool ChecksHosts { get; init; }
 
+    /// <summary>Whether a first installation ends by disabling bootstrapping.</summary>
+    public bool EndsBootstrap { get; init; }
+
     /// <summary>
     /// How long to wait for a joining member to receive the cluster's data. An etcd 3.4 learner does not respond until it has received the
     /// data.

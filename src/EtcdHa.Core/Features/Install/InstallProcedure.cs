@@ -58,6 +58,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         (ClusterInstaller install, EtcdPlan plan) = (state, state.Plan);
         EtcdMember[] oneByOne = [.. install.Members.RollingMembers];
         EtcdPlanStep[] together = [.. plan.Steps.Where(step => step.HostName is not null && !oneByOne.Contains(step.Member))];
+        bool endsBootstrap = Options.EndsBootstrap && request.Members.Count == plan.Topology.Members.Count
+            && (plan.Topology.ClusterId is null || BootstrapEnd.IsUnfinished(Context));
         return new($"Install {plan.Topology}",
         [
             install.Preflight.When(Options.ChecksHosts && !plan.IsEmpty),
@@ -79,7 +81,15 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             new("start-members", "Create the static pod manifests on all hosts in parallel, so that a new cluster reaches quorum")
             {
                 Pending = Changes(together.Where(step => step.Phase == EtcdPlanPhase.StaticPod)),
-                Apply = install.Members.StartAsync,
+                Apply = async token =>
+                {
+                    if (endsBootstrap)
+                    {
+                        await BootstrapEnd.BeginAsync(Context, token);
+                    }
+
+                    await install.Members.StartAsync(token);
+                },
                 ContinuesWithoutFailedHosts = true,
             },
             new("update-members", "Update the running members one at a time, and the leader last")
@@ -95,6 +105,11 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
                 Verify = async token => Topology = await install.VerifyAsync(token),
                 IsAlwaysVerified = true,
             },
+            new Phase("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data")
+            {
+                Pending = Change.On(request.Members, "set initial-cluster-state=existing in the manifest, and restart etcd"),
+                Apply = token => install.IsVerified ? BootstrapEnd.RunAsync(Context.With(Topology), request, token) : Task.CompletedTask,
+            }.When(endsBootstrap),
             new Phase("first-backup", "Take the first scheduled backup")
             {
                 Pending = Change.OnCluster("run the backup service"),

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -35,13 +36,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private EtcdQuorum? _verified;
     private long _verifiedRevision;
     private string? _undoSnapshot;
+    private string? _undoCluster;
+    private long? _newestKnown;
 
     public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
 
     /// <summary>The command that undoes a rollback; null if this run has saved no snapshot.</summary>
     public string? UndoCommand => _undoSnapshot is null ? null : CommandText.For(
         context.Topology, "Restore-EtcdCluster",
-        $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback");
+        $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"
+            + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}"));
 
     /// <summary>
     /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
@@ -63,16 +67,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         EtcdTopology desired = request.KeepsOnlySurvivor
             ? RestoreTopology.Only(topology, topology.Members.First(m => m.Name == request.Survivor)) : topology;
         string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
-        var state = new RestoreState(Bootstrapped(desired, token), source, ca, await hosts)
+        var origin = new RestoreOrigin(context, request, source);
+        var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)
         {
             Dropped = [.. topology.Members.Except(desired.Members)],
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
-        if (!request.MayBeForeign
-            && !state.Hosts.Values.Any(host => host.Mark?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
+        if (!state.Hosts.Values.Any(host => host.Mark?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
         {
-            source.RequireFrom(request.Original ?? topology, request.IsCopy ? request.Original! : topology);
+            origin.RequireAllowed();
         }
 
         await quorumGuard.RequireAsync(state.Members, NextStartRule.WithNewManifest, cancellationToken);
@@ -82,14 +86,17 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
         }
 
-        if (Resumed(state) is { } resumed && !await HasPassedRevisionAsync(resumed, cancellationToken))
+        if (Resumed(state, origin.Uid) is { } resumed && !await HasPassedRevisionAsync(resumed, cancellationToken))
         {
             state = resumed;
         }
 
         state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
+        _newestKnown ??= Math.Max(origin.HighestRevision, await NewestKnownAsync(state, state.Pending, cancellationToken));
         return state with
         {
+            NewestKnownRevision = _newestKnown.Value,
+
             // A host that is gone costs a timeout, so the old hosts are inspected only once.
             OldHosts = state.Pending.Length == 0 ? OldHosts.None
                 : _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken),
@@ -137,12 +144,22 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             (_, target, restorer, token)
                 => restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, state.Hosts[target.Member.Name].IsDamaged, token),
             cancellationToken);
+
+        // The record of the old ID identifies a host that misses the restore.
+        string uid = state.Desired.ClusterUid!;
+        ClusterRecord restored = new(state.Desired.ClusterId!, uid, 0) { IsRevisionReset = _tools.Values.Any(t => !t.CanBumpRevision) };
+        ClusterRecord[] records = context.Topology.ClusterId is { } old ? [restored, new(old, uid, 0)] : [restored];
+        await ClusterRecorder.WriteAsync(context, state.Pending, records, cancellationToken);
     }
 
     /// <summary>Saves the data that a rollback is about to discard.</summary>
     public async Task SaveUndoSnapshotAsync(CancellationToken cancellationToken)
     {
-        _undoSnapshot = await SafetySnapshot.SaveAsync(context, null, cancellationToken, keep: request.SnapshotPath);
+        EtcdSnapshot saved = await SafetySnapshot.SaveAsync(context, null, cancellationToken, keep: request.SnapshotPath);
+        _undoSnapshot = saved.Path;
+
+        // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
+        _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
         context.Events.Warning($"To undo the rollback, run: {UndoCommand}");
     }
 
@@ -165,8 +182,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task StopSurvivorAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdMember survivor = state.Source.Survivor!;
-        await RequireStoppableAsync(state, cancellationToken);
-        await StopAsync(state, state.ToStop.Where(m => m != survivor), cancellationToken);
+        if (state.IsLive)
+        {
+            await StopClusterAsync(state, cancellationToken);
+        }
+        else
+        {
+            await RequireStoppableAsync(state, cancellationToken);
+            await StopAsync(state, state.ToStop.Where(m => m != survivor), cancellationToken);
+        }
+
         await ForEachAsync(state, [survivor], async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
@@ -281,14 +306,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         if (restored.BackupSchedule is not null)
         {
+            await ClusterRecorder.UpdateAsync(context.With(restored), cancellationToken);
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
         // The mark is written before the members start. If none of them could run yet, this command has started the cluster itself.
         bool hadStarted = state.Pending.Length == 0
             && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].Stored.IsInstalled);
+        bool lackedKey = state.Source.Content?.ClusterUid != restored.ClusterUid;
         long written = hadStarted && position?.Revision is { } old
-            ? _verifiedRevision - old - (_verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0)
+            ? _verifiedRevision - old - (_verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0) - (lackedKey ? 1 : 0)
             : 0;
         if (written > 0)
         {
@@ -344,20 +371,21 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     // Returns a copy of the topology with the given initial-cluster-token, and with the cluster ID computed from that token. The cluster ID
     // marks the cluster as existing. Without the ID, a member that later loses its data could bootstrap a separate cluster.
-    private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
+    private static EtcdTopology Bootstrapped(EtcdTopology topology, string token, string? uid)
     {
         EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
-        return restored with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(restored)) };
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(restored));
+        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null) };
     }
 
     // Looks on the hosts for an interrupted restore that used the same source (a snapshot or a surviving member) as the current restore.
     // Returns the state from which to resume the interrupted restore, or null if there is none that can be resumed.
-    private static RestoreState? Resumed(RestoreState state)
+    private static RestoreState? Resumed(RestoreState state, string? uid)
     {
         RestoreRecord[] marks =
         [
             .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreRecord>()
-                .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token))),
+                .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token, uid))),
         ];
         if (marks.Length == 0)
         {
@@ -367,7 +395,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         // An interrupted restore may have started etcd on some restored members while other members were not yet restored. Such a restore
         // must not be resumed. The remaining members would get the same cluster ID as the members that already ran, but older data. Return
         // null in that case, so that the restore starts again from the beginning.
-        RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
+        RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token, uid) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
     }
@@ -388,11 +416,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", context.Topology.Members));
         }
 
-        if (!request.MayBeForeign)
-        {
-            StagedTopology.RefuseForeign(context.Topology, context.StagingPath);
-        }
-
+        StagedTopology.RefuseForeign(context.Topology, context.StagingPath);
         return ca;
     }
 
@@ -465,7 +489,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
-            ?? RestoreRevisions.After(await NewestKnownAsync(state, state.Members, cancellationToken), context.Clock.GetUtcNow());
+            ?? RestoreRevisions.After(
+                Math.Max(state.NewestKnownRevision, await NewestKnownAsync(state, state.Members, cancellationToken)),
+                context.Clock.GetUtcNow());
     }
 
     // Another restore may have come after the interrupted one. Resuming would then reuse revisions that clients have seen.

@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -37,8 +38,8 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
         IEnumerable<EtcdMember> earlier = staged is not null && StagedTopology.IsSameCluster(staged, original) ? staged.Members : [];
         EtcdMember[] left = [.. original.Members.Concat(earlier).ExceptBy(context.Topology.Members.Select(m => m.Address), m => m.Address)];
-        PlacedCertificate[] cas = left.Length == 0 ? [] : [.. KnownCas(context, request)];
-        State[] states = await Task.WhenAll(left.Select(old => InspectAsync(context, original, old, cas, cancellationToken)));
+        State[] states = await Task.WhenAll(
+            left.Select(old => InspectAsync(context, original, old, IdentityOf(context, request), cancellationToken)));
         return new(
             [.. left.Where((_, i) => states[i] == State.Running)], [.. left.Where((_, i) => states[i] == State.Empty).Select(ByAddress)]);
     }
@@ -56,23 +57,26 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
     // The member's name now belongs to its new host.
     private static EtcdMember ByAddress(EtcdMember old) => old with { Name = old.Address };
 
-    private static IEnumerable<PlacedCertificate> KnownCas(ClusterContext context, RestoreRequest request)
+    // A new workstation has the old CA only in the backup.
+    private static ClusterIdentity IdentityOf(ClusterContext context, RestoreRequest request)
     {
-        string? saved = request is { SnapshotPath: { } path, MayBeForeign: false } ? new BackupFiles(path).CaCertificatePath : null;
-        return new[] { context.Staging.CaCertificatePath, saved }.OfType<string>().Where(File.Exists)
-            .Select(file => new PlacedCertificate(WorkstationFile.Read(file), default));
+        ClusterIdentity cluster = context.Guard?.Facts.Identity ?? ClusterIdentity.Of(request.Original ?? context.Topology);
+        string? saved = request is { SnapshotPath: { } path, SourceCluster: null } ? new BackupFiles(path).CaCertificatePath : null;
+        return !File.Exists(saved) ? cluster
+            : cluster with { Cas = [.. cluster.Cas, .. new PlacedCertificate(WorkstationFile.Read(saved), default).Fingerprints] };
     }
 
     // Queries the old host over SSH and through etcd's API, because a new workstation may be able to use only one of them.
     private static async Task<State> InspectAsync(
-        ClusterContext context, EtcdTopology original, EtcdMember old, PlacedCertificate[] cas, CancellationToken cancellationToken)
+        ClusterContext context, EtcdTopology original, EtcdMember old, ClusterIdentity cluster, CancellationToken cancellationToken)
     {
         Task<InspectedHost?> overSsh =
             context.Hosts.TryQueryAsync(ByAddress(old), InspectedHost.Query(original, old), ProbeTime, cancellationToken);
         bool responds = await RespondsAsync(context, original with { Members = [old] }, cancellationToken);
         InspectedHost? host = await overSsh;
         await context.Hosts.CloseAsync(ByAddress(old));
-        if (responds)
+        Ownership owner = host is null ? Ownership.Unknown : cluster.Owns(host.Identity);
+        if (responds && owner != Ownership.Foreign)
         {
             return State.Running;
         }
@@ -83,25 +87,35 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
                 + $"{MemberSteps.ManifestPath} there before you restore. Old hosts without data can start a second, empty cluster.");
         }
 
-        if (host is not { Etcd.MayRun: true })
+        if (host is not { Etcd.MayRun: true } || owner == Ownership.Foreign)
         {
             return State.Gone;
         }
 
-        bool? isOwn = RestoreRule.HasOldMember(host, original, cas);
-        if (host.ClusterId is not null && isOwn != false)
+        if (owner == Ownership.Ours || HasToken(host, original))
+        {
+            return host.ClusterId is null ? State.Empty : State.Running;
+        }
+
+        if (host.Etcd.Settings?["name"] != old.Name)
+        {
+            return State.Gone;
+        }
+
+        // The operator must decide about a member that only has the same name. One with data and another CA cannot serve the clients.
+        if (host.ClusterId is not null && (cluster.Cas.Count == 0 || cluster.Cas.Intersect(host.Identity.Cas).Any()))
         {
             return State.Running;
         }
 
-        if (isOwn != true && host.Etcd.Settings?["name"] == old.Name)
-        {
-            context.Events.Warning($"The old host {old.Address} has an etcd member named {old}, but not this cluster's ID or CA. It is "
-                + "left as it is. If that member belongs to this cluster, shut down its host before you restore.");
-        }
-
-        return isOwn == true ? State.Empty : State.Gone;
+        context.Events.Warning($"The old host {old.Address} has an etcd member named {old}, but no record of this cluster. It is left "
+            + "as it is. If that member belongs to this cluster, shut down its host before you restore.");
+        return State.Gone;
     }
+
+    private static bool HasToken(InspectedHost host, EtcdTopology original) => EtcdIds.AreUnique(original)
+        && host.Etcd.Settings is { } settings && settings["name"] == host.Member.Name
+        && settings[MemberArguments.InitialClusterToken] == original.InitialClusterToken;
 
     private static async Task<bool> RespondsAsync(ClusterContext context, EtcdTopology alone, CancellationToken cancellationToken)
     {

@@ -9,19 +9,18 @@ namespace EtcdHa.Core.Features.Restore;
 /// <summary>Presents the actions of the diagnosis as recovery options, each with the data that it would use. Has no side effects.</summary>
 internal static class RecoveryOptions
 {
-    /// <param name="timeOf">Returns the time at which a snapshot was taken; null if unknown.</param>
     /// <returns>The options, best first, then the unusable members and snapshots. Empty if nothing needs recovery.</returns>
-    public static IReadOnlyList<EtcdRecoveryOption> Of(StatusFacts facts, Func<EtcdSnapshot, DateTimeOffset?> timeOf)
+    public static IReadOnlyList<EtcdRecoveryOption> Of(StatusFacts facts)
     {
         bool isHealthy = facts.HasQuorum && facts.Topology.Members.All(m => facts.StatusOf(m).State == EtcdMemberState.Healthy);
         IEnumerable<EtcdFinding> findings = ClusterDiagnosis.Of(facts)
             .Where(f => f.Severity == EtcdFindingSeverity.Critical || (!isHealthy && f.Severity == EtcdFindingSeverity.Warning));
         EtcdRecoveryOption[] options =
-            [.. ClusterDiagnosis.NextSteps(findings).Select((action, index) => Of(facts, action, timeOf) with { Number = index + 1 })];
-        return [.. options, .. facts.HasQuorum ? [] : Unusable(facts, options)];
+            [.. ClusterDiagnosis.NextSteps(findings).Select((action, index) => Of(facts, action) with { Number = index + 1 })];
+        return [.. options, .. facts.HasQuorum && !facts.NeedsRollback ? [] : Unusable(facts, options)];
     }
 
-    private static EtcdRecoveryOption Of(StatusFacts facts, EtcdAction action, Func<EtcdSnapshot, DateTimeOffset?> timeOf)
+    private static EtcdRecoveryOption Of(StatusFacts facts, EtcdAction action)
     {
         EtcdMember[] members = [.. facts.Topology.Members.Where(m => action.Members.Contains(m.Name))];
         EtcdRecoveryOption option = OfMembers(facts, members) with
@@ -39,14 +38,14 @@ internal static class RecoveryOptions
             Command = action.Command,
         };
         object? path = action.Parameters.GetValueOrDefault(RestoreAdvice.SnapshotPath);
-        return facts.Snapshots.FirstOrDefault(s => s.Path.Equals(path)) is not { } snapshot ? option : option with
+        return facts.Snapshots.FirstOrDefault(s => s.Content.Path.Equals(path)) is not var (snapshot, backup) ? option : option with
         {
             Source = snapshot.Path,
             AvailableData = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
             Revision = DataPosition.Of(snapshot).Revision,
             Index = snapshot.ConsistentIndex,
             Term = snapshot.Term,
-            WrittenAt = timeOf(snapshot),
+            WrittenAt = backup?.Time,
             Size = snapshot.DatabaseSize,
         };
     }
@@ -55,9 +54,14 @@ internal static class RecoveryOptions
     [
         .. facts.Cluster.Hosts.Except(RestoreAdvice.Survivors(facts)).Select(host => OfMembers(facts, [host.Member])),
         .. from snapshot in facts.Snapshots
-           let why = RestoreRule.WhyForeign(snapshot, facts.Topology)
-           where why is not null && options.All(option => option.Source != snapshot.Path)
-           select OfMembers(facts, []) with { Source = snapshot.Path, AvailableData = why },
+           let owner = facts.OwnerOf(snapshot)
+           where owner != Ownership.Ours && options.All(option => option.Source != snapshot.Content.Path)
+           select OfMembers(facts, []) with
+           {
+               Source = snapshot.Content.Path,
+               AvailableData = $"the snapshot is from {(owner == Ownership.Foreign ? "another" : "an unidentified")} cluster, "
+                   + snapshot.Identity.Name,
+           },
     ];
 
     private static EtcdRecoveryOption OfMembers(StatusFacts facts, EtcdMember[] members)

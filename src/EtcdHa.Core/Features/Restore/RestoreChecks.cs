@@ -29,7 +29,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
 
     /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
     /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>: the cluster has a quorum. <c>QuorumRecoverable</c>: the cluster
-    /// could regain its quorum. <c>SurvivorDataMissing</c>: the member to restore from has no data.</exception>
+    /// could regain its quorum.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);
@@ -48,19 +48,19 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         {
             throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
         }
+    }
 
+    /// <summary>Checks the survivor's data, the etcd version, the quota, the restore tool and the disk space.</summary>
+    /// <exception cref="EtcdHaException"><c>SnapshotVersionTooNew</c>, <c>RestoreQuotaExceeded</c>, <c>RevisionBumpUnsupported</c>,
+    /// <c>RestoreToolUnavailable</c>, <c>RestoreDiskTooSmall</c>, <c>SurvivorDataMissing</c>.</exception>
+    public void RequireRestorable(RestoreState state)
+    {
         if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
             && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
         {
             throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
         }
-    }
 
-    /// <summary>Checks the etcd version, the quota, the restore tool and the disk space.</summary>
-    /// <exception cref="EtcdHaException"><c>SnapshotVersionTooNew</c>, <c>RestoreQuotaExceeded</c>, <c>RevisionBumpUnsupported</c>,
-    /// <c>RestoreToolUnavailable</c>, <c>RestoreDiskTooSmall</c>.</exception>
-    public void RequireRestorable(RestoreState state)
-    {
         string image = EtcdImage.For(state.Desired);
         Version? version = EtcdImage.VersionIn(image);
         if (state.Source.Content is { } content && EtcdImage.MinorOf(content.StorageVersion ?? content.ClusterVersion) is { } minor

@@ -1,4 +1,4 @@
-using System.Globalization;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -37,6 +37,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdMember[] empty = [.. state.ToStop.Where(member => !state.IsLive && state.Hosts[member.Name].Data.Metadata is null)];
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = open.Contains(state.Source.Survivor);
+        Phase saveSnapshot = SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive);
         return new(Summary(state),
         [
             Restore.Preflight(state),
@@ -70,7 +71,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On([.. empty, .. state.OldHosts.Empty], Stop),
                 Apply = token => Restore.StopAsync(state, [.. empty, .. state.OldHosts.Empty], token),
             },
-            new Phase("stop-survivor", $"Stop all members. Stop member {state.Source.Survivor} last, and keep its database for the restore")
+            saveSnapshot.When(stopsSurvivor),
+            new Phase("stop-survivor", state.IsLive
+                ? $"Stop all members, and keep the database of {state.Source.Survivor} for the restore"
+                : $"Stop all members. Stop member {state.Source.Survivor} last, and keep its database for the restore")
             {
                 Pending = stops,
                 Apply = token => Restore.StopSurvivorAsync(state, token),
@@ -82,12 +86,12 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
 
             // The snapshot is saved last, so that it misses as few writes as possible.
-            SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive),
+            saveSnapshot.When(!stopsSurvivor),
             new Phase("stop-cluster", "Stop all members. The cluster is unavailable until they have started again")
             {
                 Pending = stops,
                 Apply = token => Restore.StopClusterAsync(state, token),
-            }.When(state.IsLive),
+            }.When(state.IsLive && !stopsSurvivor),
             new("swap-data", (state.IsLive ? "Replace" : "Verify again that the old cluster has no quorum, and replace")
                 + " the old data with the restored data")
             {
@@ -177,13 +181,16 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     // Returns the lines of the plan that say what is lost, and what else the operator should know before confirming.
     private string Consequences(RestoreState state)
     {
-        string taken = request.SnapshotPath is { } path && new BackupFiles(path).Read() is { } backup
-            ? string.Create(CultureInfo.InvariantCulture, $", taken {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z") : "";
+        long? revision = state.Source.Content is { } content ? DataPosition.Of(content).Revision : null;
+        string newest = state.NewestKnownRevision > revision ? $", up to at least revision {state.NewestKnownRevision}" : "";
         string?[] lines =
         [
             "Data loss: " + (request.IsCopy ? $"none. {request.Original} and its control plane are not contacted."
-                : state.Source.Content is { } content ? $"all writes since the snapshot (revision {content.Revision}{taken})."
+                : revision is not null ? $"all writes after revision {revision}{newest}."
                 : $"all writes that had not reached {state.Source.Survivor}."),
+            state.Source.Backup is { HasLeader: false } ? "Backup: its member had no leader, so the data may be much older than the backup."
+                : state.Source.Backup is { IsAfterDataLoss: true } ? "Backup: it was taken after the cluster had lost data."
+                : null,
             state.IsLive ? "Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it."
                 : request.RollsBack ? "Undo: no snapshot can be saved, because the cluster has no quorum."
                 : null,

@@ -19,8 +19,8 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>Whether the restore accepts a snapshot file that has no checksum.</summary>
     public bool SkipsHashCheck { get; init; }
 
-    /// <summary>Whether the restore accepts a snapshot that was taken from a different cluster.</summary>
-    public bool MayBeForeign { get; init; }
+    /// <summary>The UID or ID of the cluster that the data may come from, besides the restored cluster itself.</summary>
+    public string? SourceCluster { get; init; }
 
     /// <summary>
     /// Whether to restore the cluster even if the topology's etcd version is too old to support the restore option --bump-revision. That

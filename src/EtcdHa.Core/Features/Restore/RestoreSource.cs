@@ -21,6 +21,9 @@ internal sealed record RestoreSource(string Id)
     /// <summary>The information that was read from the snapshot in <see cref="File"/>.</summary>
     public EtcdSnapshot? Content { get; init; }
 
+    /// <summary>The backup that the snapshot is part of; null if there is none.</summary>
+    public EtcdBackup? Backup { get; init; }
+
     public EtcdMember? Survivor { get; init; }
 
     /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
@@ -32,18 +35,8 @@ internal sealed record RestoreSource(string Id)
         bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
         return isIntact
-            ? new(found.Sha256) { File = file.Content, Content = found }
-            : throw Rejected(found, string.Join("; ", found.Findings));
-    }
-
-    /// <summary>Checks that the snapshot was taken from one of the given clusters.</summary>
-    /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
-    public void RequireFrom(params EtcdTopology[] clusters)
-    {
-        if (Content is { } snapshot && clusters.All(cluster => RestoreRule.WhyForeign(snapshot, cluster) is not null))
-        {
-            throw Rejected(snapshot, RestoreRule.WhyForeign(snapshot, clusters[0])!);
-        }
+            ? new(found.Sha256) { File = file.Content, Content = found, Backup = BackupFiles.Of(found) }
+            : throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, string.Join("; ", found.Findings)) { Subject = found };
     }
 
     /// <summary>
@@ -88,7 +81,4 @@ internal sealed record RestoreSource(string Id)
 
     /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
-
-    private static EtcdClusterException Rejected(EtcdSnapshot snapshot, string why)
-        => new(EtcdError.SnapshotRejected, snapshot.Path, why) { Subject = snapshot };
 }

@@ -70,6 +70,9 @@ internal sealed record RestoreState(
     /// <summary>The size of the database to restore, in bytes; 0 if it is unknown.</summary>
     public long DatabaseSize { get; init; }
 
+    /// <summary>The highest revision in the members' data, the records and the backups; 0 if none is known.</summary>
+    public long NewestKnownRevision { get; init; }
+
     /// <summary>The number of voters that the data of the surviving member lists; 0 for a snapshot.</summary>
     public int SurvivorVoters { get; init; }
 

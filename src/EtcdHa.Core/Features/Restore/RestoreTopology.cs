@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
@@ -11,14 +12,27 @@ internal static class RestoreTopology
     /// <summary>The name of the topology file that a restore creates.</summary>
     public const string FileName = "etcd.yaml";
 
-    /// <summary>Returns the newest verified backup of a cluster in a folder.</summary>
-    /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>.</exception>
-    public static string NewestBackupIn(string folder, string cluster)
+    /// <summary>Returns the verified backup of a cluster that has the newest data in a folder, and is from before any data loss.</summary>
+    /// <param name="uid">The cluster's UID, or the value of -SourceCluster; null if only its name is known.</param>
+    /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>, <c>RestoreBackupAmbiguous</c>.</exception>
+    public static string BestBackupIn(string folder, string name, string? uid)
     {
-        IReadOnlyList<EtcdBackup> all = BackupFiles.FindIn(folder);
-        return all.FirstOrDefault(backup => backup.Cluster == cluster && backup.IsVerified)?.Path ?? throw new EtcdStagingException(
-            EtcdError.RestoreBackupNotFound, folder, cluster,
-            string.Join(", ", all.Where(b => b.IsVerified).Select(b => b.Cluster).Distinct().DefaultIfEmpty("none")));
+        EtcdBackup[] verified = [.. BackupFiles.FindIn(folder).Where(backup => backup is { IsVerified: true, IsAfterDataLoss: false })];
+        if (verified.FirstOrDefault(b => ClusterIdentity.Of(b).Name == uid) is { } own)
+        {
+            return own.Path;
+        }
+
+        // The restore refuses a backup with the right name if it belongs to another cluster.
+        return verified.Where(b => b.Cluster == name).DistinctBy(b => ClusterIdentity.Of(b).Name).ToArray() switch
+        {
+            [var only] => only.Path,
+            [] => throw new EtcdStagingException(
+                EtcdError.RestoreBackupNotFound, folder, name,
+                string.Join(", ", verified.Select(b => b.Cluster).Distinct().DefaultIfEmpty("none"))),
+            var several => throw new EtcdStagingException(
+                EtcdError.RestoreBackupAmbiguous, folder, name, string.Join(", ", several.Select(b => ClusterIdentity.Of(b).Name))),
+        };
     }
 
     /// <summary>Reads the topology that was saved with a snapshot. SSH files that this workstation lacks are left out.</summary>
@@ -83,6 +97,7 @@ internal static class RestoreTopology
         {
             Name = name,
             ClusterId = null,
+            ClusterUid = null,
             InitialClusterToken = InitialClusterToken.New(RandomNumberGenerator.GetBytes),
             IsTokenGenerated = false,
             ControlPlane = [],
@@ -109,7 +124,7 @@ internal static class RestoreTopology
         string? why = name == original.ToString() ? "the copy has the same name"
             : copy.Name != name ? $"{copy.Path} describes the cluster {copy}"
             : copy.Members.FirstOrDefault(m => used.Contains(m.Address)) is { } shared ? $"the original uses the host {shared.Address}"
-            : copy.ClusterId is not null && copy.ClusterId == original.ClusterId ? $"{copy.Path} has the original's cluster ID"
+            : ClusterIdentity.Of(original).Owns(ClusterIdentity.Of(copy)) == Ownership.Ours ? $"{copy.Path} describes the original"
             : null;
         if (why is not null)
         {

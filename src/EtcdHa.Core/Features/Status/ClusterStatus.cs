@@ -30,10 +30,14 @@ internal static class ClusterStatus
             Findings = findings,
             NextSteps = [.. ClusterDiagnosis.NextSteps(findings)],
             Problems = Describe(findings.Where(f => f.IsProblem)),
-            Notes = Describe(findings.Where(f => !f.IsProblem)),
+            Notes = Describe(findings.Where(f => !f.IsProblem).Select(WithAction)),
             Time = facts.Now,
         };
     }
+
+    // Only problems have next steps, so a note shows its action itself.
+    private static EtcdFinding WithAction(EtcdFinding note)
+        => note.Actions is [var action, ..] ? note with { Evidence = $"{note.Evidence}. {StatusSummary.Line(action)}" } : note;
 
     // Returns one text for each finding. Members that have the same evidence share one text.
     private static string[] Describe(IEnumerable<EtcdFinding> findings) =>

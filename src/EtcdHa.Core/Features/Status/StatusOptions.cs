@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>How to reach the members' client ports. The topology's throughSsh setting always selects <see cref="Ssh"/>.</summary>
@@ -38,7 +40,7 @@ internal sealed record StatusOptions
     public string? BackupFolder { get; init; }
 
     /// <summary>The undamaged snapshots that a restore could use.</summary>
-    public IReadOnlyList<EtcdSnapshot> Snapshots { get; init; } = [];
+    public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
 
     /// <summary>
     /// Divides a timeout among the steps of the query. The members are queried in two rounds: first the members of the topology, then any

@@ -88,6 +88,14 @@ internal sealed class StatusQuery : IAsyncDisposable
             history, comparison, local, links, kubeadm,
             .. first.OwnHosts.Select(host => OrAsync(ExplainAsync(first, host, limit.Token), _ => false)),
         ]);
+        string? keyError = null;
+        IReadOnlyDictionary<EtcdMember, UidKey> keys = await OrAsync(
+            UidKey.ReadAllAsync(_etcd, first.Quorum, error => keyError = error, limit.Token),
+            error =>
+            {
+                keyError = Describe(error, _options.Timeout);
+                return new Dictionary<EtcdMember, UidKey>();
+            });
         cancellationToken.ThrowIfCancellationRequested();
         HashSet<string> awaiting = [.. (await local).Where(row => row.HasHandshakeTimedOut).Select(row => row.Member!.Name)];
         return new(view, await history)
@@ -97,6 +105,8 @@ internal sealed class StatusQuery : IAsyncDisposable
             HostErrors = _hostErrors,
             Details = _details.ToDictionary(d => d.Key, d => d.Value with { IsAwaitingFirstQuorum = awaiting.Contains(d.Key) }),
             Comparison = await comparison,
+            UidKeys = keys,
+            UidKeyError = keyError,
             Links = await links,
             ForcingNewCluster = await forcing,
             CertificateNotAfter = await expiry,
@@ -212,6 +222,15 @@ internal sealed class StatusQuery : IAsyncDisposable
             Position = _details[member.Name].DatabaseSize is null ? null
                 : await HostDatabase.PositionAsync(_hosts, member, HostDatabase.PathOf(_topology), cancellationToken),
         };
+
+        // The search can read the whole database, so it comes last.
+        if (_details[member.Name].Position is not null)
+        {
+            HostSession session = await _hosts.OpenAsync(member, cancellationToken);
+            bool? hasKey = await session.QueryAsync(HostDatabase.HasUidKeyQuery(_topology), cancellationToken);
+            _details[member.Name] = _details[member.Name] with { HasUidKey = hasKey };
+        }
+
         return true;
     }
 

@@ -111,7 +111,7 @@ internal static class MemberRemover
             "$home/kubeadmcfg.yaml" "$home/kubeadmcfg.yaml.$stamp"
         data_aside "$data" {{PosixShell.Quote(paths.Log)}}
         [ ! -f "$data/restore/mark" ] || aside "$data/restore" "$data/restore.$stamp"
-        rm -rf {{OperationRecord.Folder}}
+        rm -rf {{OperationRecord.Folder}} {{ClusterRecord.Folder}}
 
         """).ReplaceLineEndings("\n");
 

@@ -72,8 +72,8 @@ internal static partial class BackupCopy
     }
 
     // Returns the topology that is saved with each copy. The paths of files on one workstation are left out, so that every operator
-    // generates the same script. The script adds the cluster ID, which is unknown when a new cluster is installed. The token is left out
-    // too, because a restore generates a new token.
+    // generates the same script. The script adds the cluster ID and UID, which are unknown when a cluster is installed. The token is left
+    // out too, because a restore generates a new token.
     private static EtcdTopology Portable(EtcdTopology topology) => topology with
     {
         ClusterId = null,

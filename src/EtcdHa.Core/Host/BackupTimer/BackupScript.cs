@@ -64,6 +64,7 @@ internal static class BackupScript
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
         record_key={{RecordKey}} leader_test={{LeaderTest}}
+        uid_key={{ClusterUid.Key}} cluster_records={{ClusterRecord.Folder}}
         ca_file={{PosixShell.Quote(member.PathOf(topology, KubeadmCertificates.CaCertificateFile))}}
         client=
         prefer() { [ -n "$client" ] || [ ! -r "$2" ] || client=$1 client_key=$2; }

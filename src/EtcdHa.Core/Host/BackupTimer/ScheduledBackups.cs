@@ -6,22 +6,12 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 
-/// <summary>A backup that was taken by the systemd backup timer on a host.</summary>
-/// <param name="ClusterId">The cluster's ID in lower-case hex.</param>
-/// <param name="Time">When the backup was taken, according to the host's clock. That clock may have been wrong.</param>
-/// <param name="Revision">The etcd revision of the backup. Of a cluster's backups, the one with the highest revision has the latest
-/// data.</param>
-internal sealed record ScheduledBackup(string Path, string ClusterId, DateTimeOffset Time, long Revision);
-
 /// <summary>The state of the scheduled backups on a host.</summary>
 /// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
 /// <param name="HasFailed">Whether the last backup attempt failed.</param>
 /// <param name="StatusMessage">The status message of the last backup attempt; null if there was none.</param>
 internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
-    // The time format in the file names that BackupScript writes.
-    private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
-
     /// <summary>
     /// A script that prints the backup schedule that is installed on a host. <see cref="ReadSettings"/> parses the output.
     /// </summary>
@@ -43,7 +33,6 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         ! [ -f {{BackupScript.StatusPath}} ] || sed 's/^/backup-/' {{BackupScript.StatusPath}}
         ! [ -f {{BackupCopy.StatusPath}} ] || sed 's/^/backup-/' {{BackupCopy.StatusPath}}
         for file in {{BackupCopy.QueuePath}}/*; do [ ! -d "$file" ] || print_value queued "$file"; done
-        for file in {{BackupScript.Folder}}/*.db; do [ ! -f "$file" ] || print_value file "$file"; done
         """.ReplaceLineEndings("\n");
 
     /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
@@ -71,7 +60,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],
-            Needs = [data],
+            Needs = [data, ScheduledBackup.Query],
         };
     }
 
@@ -119,29 +108,20 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
             timer is { ActiveState: "active", UnitFileState: "enabled" },
             hasFailed,
             hasFailed && !hasFailureCode ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
-            [.. answer.Values("backup-file").Select(Backup).OfType<ScheduledBackup>()])
+            answer.Of(ScheduledBackup.Query))
         {
             IsLoaded = answer.Value("backup-stale-units") == "0",
             Interval = Number(answer, "backup-interval") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             Settings = settings,
-            LastCopy = Time(answer.Value("backup-copy-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
+            LastCopy = Time(answer.Value("backup-copy-time")),
             PendingCopies = pending,
             CopyError = copyError,
-            LastRun = Time(answer.Value("backup-time"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
-            NextRun = Time(answer.Value("backup-next"), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
+            LastRun = Time(answer.Value("backup-time")),
+            NextRun = Time(answer.Value("backup-next")),
         };
     }
 
-    private static ScheduledBackup? Backup(string path)
-    {
-        string name = path[(path.LastIndexOf('/') + 1)..];
-        int time = name.IndexOf('-', StringComparison.Ordinal) + 1;
-        int end = name.LastIndexOf("-r", StringComparison.Ordinal);
-        return time > 0 && end > time && Time(name[time..end], TimeInName) is { } taken
-            && long.TryParse(name[(end + 2)..^".db".Length], NumberStyles.None, CultureInfo.InvariantCulture, out long revision)
-            ? new(path, name[..(time - 1)], taken, revision) : null;
-    }
-
-    private static DateTimeOffset? Time(string? text, string format) => DateTimeOffset.TryParseExact(
-        text, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : null;
+    private static DateTimeOffset? Time(string? text) => DateTimeOffset.TryParseExact(
+        text, "yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+        ? time : null;
 }

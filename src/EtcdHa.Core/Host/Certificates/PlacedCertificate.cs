@@ -30,6 +30,8 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <summary>The first certificate in the PEM file; null if that certificate cannot be parsed.</summary>
     public CertificateDocument? Document => Documents is [var first, ..] ? first : null;
 
+    public IEnumerable<string> Fingerprints => Documents.OfType<CertificateDocument>().Select(c => c.Sha256);
+
     /// <summary>
     /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
     /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
@@ -75,6 +77,4 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }
-
-    private IEnumerable<string> Fingerprints => Documents.OfType<CertificateDocument>().Select(c => c.Sha256);
 }

@@ -1,6 +1,8 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
@@ -9,6 +11,11 @@ internal static class HostDatabase
 {
     /// <summary>Returns the path of a member's database.</summary>
     public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
+
+    /// <summary>Returns a query for whether the database has <see cref="ClusterUid.Key"/>. The result is null if it is unreadable.</summary>
+    public static HostQuery<bool?> HasUidKeyQuery(EtcdTopology topology) => new(
+        $"code=0; LC_ALL=C grep -qaF {ClusterUid.Key} {PosixShell.Quote(PathOf(topology))} || code=$?; echo \"uid-key|$code\"",
+        answer => answer.Value("uid-key") switch { "0" => true, "1" => false, _ => null });
 
     /// <summary>Reads the revision, Raft index and Raft term from the etcd database on a member's host.</summary>
     /// <returns>Null if the database is missing or damaged, or if the host stopped responding.</returns>

@@ -24,6 +24,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private bool _mayBeHeld;
     private string? _seen;
 
+    public bool IsHeld => _isHeld;
+
     /// <summary>
     /// Remembers the value of the host's change counter. The counter increases whenever EtcdHa changes the host. Before the current command
     /// changes the host, it compares the counter with the remembered value, to detect changes by other commands. Only the first call of

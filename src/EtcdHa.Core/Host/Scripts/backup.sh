@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2164
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, and
 # these variables: $endpoint, $data, $ca_file, $client, $client_key, $keep, $keep_daily, $keep_weekly, $interval, $time_of_day,
-# $leader_time, $max_age, $reserve, $folder, $status, $record_key and $leader_test.
+# $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test, $uid_key and $cluster_records.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
@@ -76,10 +76,53 @@ if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
         [ -n "$time_of_day" ] && [ "$taken" != 0 ] && [ "$(date +%s)" -lt $((due + leader_time)) ] || break
         sleep 5
     done
-    output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 fi
 cluster=$(printf %x "$(field ClusterID)")
+
+# Find out whether the cluster has lost data, as ClusterHistory.cs does. The evidence is read before the cluster's revision, so that
+# it cannot be ahead of a healthy cluster.
+cluster_uid=- recorded= reset= highest=0 had_key= lost_before= lost_with_key=
+[ ! -f "$cluster_records/$cluster" ] || read -r cluster_uid recorded reset < "$cluster_records/$cluster" || :
+stored_uid() { "$tool" get "$uid_key" --print-value-only "$@" 2>/dev/null; }
+[ "$cluster_uid" != - ] || cluster_uid=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}') || cluster_uid=-
+# Sets $r, $has_key and $is_lost for an earlier backup. Fails if the backup is from another cluster.
+describe() { # FILE
+    owner=- has_key= is_lost= r=${1##*-r}
+    r=${r%.db}
+    [ ! -f "${1%.db}.info" ] || read -r owner _ has_key is_lost < "${1%.db}.info" || :
+    [ -f "$1" ] && [ "$r" -ge 0 ] 2>/dev/null && { [ "$owner" = - ] || [ "$owner" = "$cluster_uid" ]; }
+}
+for old in "$cluster"-*.db; do
+    describe "$old" || continue
+    if [ "$is_lost" = true ]; then
+        lost_before=yes
+        [ "$has_key" != true ] || lost_with_key=yes
+    else
+        [ "$r" -le "$highest" ] || highest=$r
+        [ "$has_key" != true ] || had_key=yes
+    fi
+done
+for file in "$cluster_records"/*; do
+    [ -f "$file" ] && read -r owner r _ < "$file" && [ "$owner" = "$cluster_uid" ] && [ "$r" -gt 0 ] 2>/dev/null || continue
+    [ "${file##*/}" = "$cluster" ] || [ -z "$reset" ] || continue
+    [ "$r" -le "$highest" ] || highest=$r
+    # After a restore, the record has the revision 0 until the key has been written.
+    [ "$recorded" = 0 ] || had_key=yes
+done
+# This read is linearizable too.
+if [ "$leader" = 0 ] || ! stored=$(stored_uid); then
+    leader=0
+    stored=$(stored_uid --consistency=s) || stored=$cluster_uid
+fi
+output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 revision=$(field Revision)
+with_leader=true with_key=false lost=false
+[ "$stored" != "$cluster_uid" ] || [ "$stored" = - ] || with_key=true
+[ "$leader" != 0 ] || with_leader=false
+[ $with_key = true ] || [ -z "$had_key" ] || lost=true
+if [ $with_leader = true ]; then
+    [ "$revision" -ge "$highest" ] && [ -z "$lost_with_key" ] && { [ $with_key = true ] || [ -z "$lost_before" ]; } || lost=true
+fi
 size=$(field DBSize)
 
 # Do not fill the disk, because etcd stops when its disk is full.
@@ -93,20 +136,30 @@ size=$(stat -c %s "$part")
 [ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
     end 1 'the snapshot does not match the checksum that etcd sent'
 sha256=$(sha256sum < "$part" | cut -c1-64)
-sync -- "$part"
+echo "$cluster_uid $with_leader $with_key $lost" > "${name%.db}.info"
+sync -- "$part" "${name%.db}.info"
 mv -f -- "$part" "$name"
 sync -- .
 
+# The copy command may expire older copies, so it does not get this backup.
+[ $lost = false ] ||
+    end 0 "saved $name, but the member has lost data; no backup is deleted, and this one is not copied; run Get-EtcdCluster"
+if [ $with_leader = true ] && [ $with_key = true ]; then
+    mkdir -p -- "$cluster_records"
+    echo "$cluster_uid $revision${reset:+ $reset}" > "$cluster_records/.backup"
+    sync -- "$cluster_records/.backup"
+    mv -f -- "$cluster_records/.backup" "$cluster_records/$cluster"
+fi
+
 # Keep the new backup and the backups with the highest revisions. Timestamps are not used, because the clock may have been wrong.
-# A revision above the current one predates a restore, so it sorts last. Without a leader the new backup may hold stale data, so
-# one more backup is kept.
-[ "$leader" != 0 ] || keep=$((keep + 1))
+# Without a leader, the new backup may hold stale data, so one more backup is kept. An earlier data loss may then still be unresolved.
+[ $with_leader = true ] || keep=$((keep + 1))
+[ $with_leader = true ] || [ -z "$lost_before" ] || keep=1000000
 {
     echo "$revision $name"
-    printf '%s\n' "$cluster"-*.db | grep -vxF -- "$name" | while IFS= read -r old; do
-        r=${old##*-r}
-        r=${r%.db}
-        [ "$leader" = 0 ] || [ "$r" -le "$revision" ] || r=0
+    for old in "$cluster"-*.db; do
+        [ "$old" != "$name" ] && describe "$old" || continue
+        [ "$is_lost" != true ] || r=0
         printf '%s %s\n' "$r" "$old"
     done | sort -rn
 } | {
@@ -119,8 +172,9 @@ sync -- .
         is_kept=$((keep > 0)) keep=$((keep - 1))
         if [ "$keep_daily" -gt 0 ] && is_first_of "$day"; then is_kept=1 keep_daily=$((keep_daily - 1)); fi
         if [ "$keep_weekly" -gt 0 ] && is_first_of "$(date -u -d "$day" +%G-W%V)"; then is_kept=1 keep_weekly=$((keep_weekly - 1)); fi
-        [ "$is_kept" = 1 ] || rm -f -- "$old"
+        [ "$is_kept" = 1 ] || rm -f -- "$old" "${old%.db}.info"
     done
 }
 enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
+[ $with_leader = true ] || end 0 "saved $name without a leader, so its data may be outdated"
 end 0 "saved $name"

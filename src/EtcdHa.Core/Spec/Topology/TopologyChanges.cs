@@ -8,7 +8,7 @@ internal static class TopologyChanges
 {
     /// <summary>
     /// Returns the user's topology, updated after a membership change. Only four things are updated: the entry of the changed member, the
-    /// cluster ID, the initial-cluster-token, and the setting that names the host that stores the CA key.
+    /// cluster ID and UID, the initial-cluster-token, and the setting that names the host that stores the CA key.
     /// </summary>
     /// <param name="file">The topology as stored in the user's topology file.</param>
     /// <param name="desired">The topology after the membership change, which supplies the new values.</param>
@@ -21,6 +21,7 @@ internal static class TopologyChanges
         return file with
         {
             ClusterId = desired.ClusterId ?? file.ClusterId,
+            ClusterUid = desired.ClusterUid ?? file.ClusterUid,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
             // If the user's topology file leaves the initial-cluster-token to be generated, do not write the token to that file. A
@@ -60,6 +61,7 @@ internal static class TopologyChanges
     public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
     {
         ClusterId = refreshed.ClusterId,
+        ClusterUid = refreshed.ClusterUid,
         CaKeyHost = refreshed.CaKeyHost,
         BackupSchedule = refreshed.BackupSchedule,
         InitialClusterToken = refreshed.InitialClusterToken,

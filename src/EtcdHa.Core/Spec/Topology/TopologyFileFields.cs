@@ -8,8 +8,8 @@ internal static class TopologyFileFields
         "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
         "image", "omitArgs", "patches", "cisHardening", "managedBy", "unmanaged",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
-        "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "serverCertSANs", "peerCertSANs",
-        "caKeyHost", "kubelet", "throughSsh",
+        "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "clusterUid",
+        "serverCertSANs", "peerCertSANs", "caKeyHost", "kubelet", "throughSsh",
         "extraArgs", "extraEnvs", "ssh",
         "controlPlane", "controlPlaneCertificatesDir", "backupSchedule", "members",
     ];

@@ -37,6 +37,7 @@ internal static class TopologyFileReader
             InitialClusterToken = token == TopologyFile.NoToken ? null : token,
             IsTokenGenerated = token is null || (token != TopologyFile.NoToken && map.Boolean("initialClusterTokenGenerated") == true),
             ClusterId = map.Text("clusterId"),
+            ClusterUid = map.Text("clusterUid"),
             ServerCertSans = map.Texts("serverCertSANs") ?? [],
             PeerCertSans = map.Texts("peerCertSANs") ?? [],
             ExtraArgs = [.. Arguments(map)],

@@ -109,6 +109,11 @@ internal static partial class TopologyRules
         {
             throw new EtcdTopologyException(EtcdError.ClusterIdInvalid, id);
         }
+
+        if (topology.ClusterUid is { } uid && ClusterUid.Parse(uid) is null)
+        {
+            throw new EtcdTopologyException(EtcdError.ClusterUidInvalid, uid);
+        }
     }
 
     private static void WarnAboutSize(int members, List<string> warnings)

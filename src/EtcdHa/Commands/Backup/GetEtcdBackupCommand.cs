@@ -8,6 +8,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
+/// <para>Each cluster's backups are sorted by revision, so a late backup of old data does not come first. Backups from after a data loss
+/// come last.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

@@ -10,6 +10,8 @@ namespace EtcdHa.Commands;
 /// <para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply
 /// separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted
 /// separately from the later backups.</para>
+/// <para>The newest backup is the one with the highest revision, whatever its time. If a cluster's last backup shows that data was lost,
+/// the cmdlet warns and removes no backup of that cluster.</para>
 /// <para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it
 /// removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup
 /// instead.</para>
@@ -90,7 +92,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
         {
             var retention = new BackupRetention(KeepLast, KeepHourly, KeepDaily, KeepWeekly);
             IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_folder);
-            foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify))
+            foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify, pipeline.WriteWarning))
             {
                 if (await pipeline.ShouldProcessAsync($"{backup.Path} ({backup.Time:u}, {backup.Cluster})", "Remove the backup"))
                 {

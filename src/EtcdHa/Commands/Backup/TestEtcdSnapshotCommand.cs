@@ -212,8 +212,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     private static string? Explain(EtcdSnapshotHashCheck verification) => verification switch
     {
-        EtcdSnapshotHashCheck.Mismatch => "The snapshot does not match the members' data at the same revision. Either the snapshot is from "
-            + "another cluster, or a member is corrupt. Run Compare-EtcdData to check the members.",
+        EtcdSnapshotHashCheck.Mismatch => "The snapshot does not match the members' data at the same revision. The cluster has lost data, "
+            + "a member is corrupt, or the snapshot is from another cluster. Run Get-EtcdCluster with -BackupPath.",
         EtcdSnapshotHashCheck.Compacted => "The snapshot cannot be compared with the cluster, because the members have compacted the "
             + "snapshot's revision. Backup-EtcdCluster compares each new snapshot with the cluster at backup time.",
         EtcdSnapshotHashCheck.Unknown => "No member returned a hash for the snapshot's revision. "

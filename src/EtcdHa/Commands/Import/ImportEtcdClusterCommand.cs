@@ -41,7 +41,7 @@ namespace EtcdHa.Commands;
 /// and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are
 /// lost. The rest of the file, including comments and SSH settings, is kept.</para>
 /// <para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now
-/// belongs to another cluster.</para>
+/// belongs to another cluster, even if that cluster has the same member names.</para>
 /// <para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no
 /// longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
@@ -93,6 +93,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// </summary>
     [Parameter(ParameterSetName = OfTopology)]
     public SwitchParameter Refresh { get; set; }
+
+    /// <summary>
+    /// With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The
+    /// topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.
+    /// </summary>
+    [Parameter(ParameterSetName = OfTopology), ValidateNotNullOrEmpty]
+    public string? SourceCluster { get; set; }
 
     /// <summary>
     /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
@@ -175,7 +182,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         await using (var work = new ClusterWork(
             known, known.Members, _staging, ThrottleLimit, "Importing the cluster", pipeline, connector, targets))
         {
-            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, work.Events);
+            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, work.Events)
+            {
+                SourceCluster = SourceCluster,
+            };
             found = Refresh
                 ? await refresher.ObserveAsync(cancellationToken)
                 : await importer.ObserveAsync(KubernetesVersion, work.Events, cancellationToken);

@@ -58,9 +58,9 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     public SwitchParameter SkipHostCheck { get; set; }
 
     /// <summary>
-    /// Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is
-    /// first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data
-    /// at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.
+    /// Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members
+    /// that lose their data start an empty cluster. A first installation with this cmdlet makes the change by itself. Use this switch for
+    /// a cluster that was built by hand or with the guide's single steps.
     /// </summary>
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }
@@ -88,7 +88,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            Options = new() { ChecksHosts = !SkipHostCheck },
+            Options = new() { ChecksHosts = !SkipHostCheck, EndsBootstrap = true },
         };
     }
 }

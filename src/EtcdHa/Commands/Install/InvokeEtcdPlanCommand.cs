@@ -163,6 +163,6 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         await cluster.RunAsync(
             cluster.ContextFor(_run!.On(plan.Topology, PlanDocument.Sha256(plan)), Limits),
-            context => new InstallProcedure(context, plan), cancellationToken);
+            context => new InstallProcedure(context, plan) { Options = new() { EndsBootstrap = true } }, cancellationToken);
     }
 }

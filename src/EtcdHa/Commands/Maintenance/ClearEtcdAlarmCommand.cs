@@ -16,6 +16,7 @@ namespace EtcdHa.Commands;
 /// <para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names
 /// that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</para>
 /// <para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</para>
+/// <para>With -AcceptDataLoss, the cmdlet instead ends the finding ClusterDataLost without a restore. See about_EtcdHa_DataLoss.</para>
 /// <para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use
 /// -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
@@ -33,6 +34,14 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
     /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
     [Parameter]
     public SwitchParameter Recover { get; set; }
+
+    /// <summary>
+    /// The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups
+    /// are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(ClusterNameCompleter))]
+    public string[]? AcceptDataLoss { get; set; }
 
     /// <summary>
     /// The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older
@@ -55,12 +64,14 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 
     private protected override string Activity => "Clearing alarms";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new(ClusterOperation.Operate, members) { WorksOnReadOnlyCluster = AcceptDataLoss is not null };
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
         => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
+        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name))
+            : new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
 }

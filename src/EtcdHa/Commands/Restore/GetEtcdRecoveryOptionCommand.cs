@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Features.Status;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -14,8 +15,8 @@ namespace EtcdHa.Commands;
 /// <para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command
 /// would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</para>
 /// <para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the
-/// restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology,
-/// that snapshot is listed last, for information only.</para>
+/// restore options, the one with the newest data is listed first. A snapshot of another cluster is listed last, for information
+/// only.</para>
 /// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>
@@ -28,6 +29,7 @@ namespace EtcdHa.Commands;
 public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 {
     private string[] _files = [];
+    private string? _folder;
 
     /// <summary>
     /// The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.
@@ -43,16 +45,18 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     // An interrupted restore can leave the topology and the staging folder with different tokens. The diagnosis reports that.
     private protected override StagingUse Staging => StagingUse.None;
 
-    private protected override void Collect() => _files =
-    [
-        .. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))
-            .SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path) : [path]),
-    ];
+    private protected override void Collect()
+    {
+        string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
+        _folder = Array.Find(paths, Directory.Exists);
+        _files = [.. paths.SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path) : [path])];
+    }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        StatusFacts facts = await cluster.ReadFactsAsync(new() { Snapshots = Snapshots(cluster, cancellationToken) }, cancellationToken);
-        IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts, snapshot => new BackupFiles(snapshot.Path).Read()?.Time);
+        StatusOptions options = new() { Snapshots = Snapshots(cluster, cancellationToken), BackupFolder = _folder };
+        StatusFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
+        IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts);
         foreach (EtcdRecoveryOption option in found)
         {
             cluster.Pipeline.WriteObject(option);
@@ -64,9 +68,9 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
         }
     }
 
-    private List<EtcdSnapshot> Snapshots(ClusterWork cluster, CancellationToken cancellationToken)
+    private List<SavedSnapshot> Snapshots(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        List<EtcdSnapshot> usable = [];
+        List<SavedSnapshot> usable = [];
         foreach (string path in _files)
         {
             EtcdSnapshot found;
@@ -82,7 +86,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
             if (found.Integrity != EtcdSnapshotIntegrity.Invalid)
             {
-                usable.Add(found);
+                usable.Add(new(found, BackupFiles.Of(found)));
             }
             else if (found.Findings.All(f => f.Fault is not (EtcdSnapshotFault.NotDatabase or EtcdSnapshotFault.NotEtcd)))
             {

@@ -50,7 +50,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Restore the newest backup in a folder</summary>
 /// <code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</code>
-/// <para>Get-EtcdBackup lists the newest backup first. The restore records the new cluster ID in etcd.yaml.</para>
+/// <para>Get-EtcdBackup lists the newest data first. The restore records the new cluster ID in etcd.yaml.</para>
 /// </example>
 /// <example>
 /// <summary>Restore from the only member that still has its data</summary>
@@ -101,7 +101,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The path of the snapshot file on the workstation. If the path is a folder, the newest verified backup of the cluster is restored.
+    /// The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest
+    /// revision is restored.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
@@ -127,7 +128,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     /// Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the
     /// staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.
     /// </summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    [Parameter]
     public SwitchParameter Rollback { get; set; }
 
     /// <summary>
@@ -175,11 +176,11 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter SkipHashCheck { get; set; }
 
     /// <summary>
-    /// Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another
-    /// cluster if none of the member addresses in the snapshot appears in the topology.
+    /// The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that
+    /// refuses such data shows the value. The restored cluster keeps its own UID.
     /// </summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
-    public SwitchParameter AllowForeignSnapshot { get; set; }
+    [Parameter, ValidateNotNullOrEmpty]
+    public string? SourceCluster { get; set; }
 
     /// <summary>
     /// Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then
@@ -222,6 +223,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
         string? conflict = isCopy && Address.Length == 0 ? "-CopyName requires -Address"
             : isCopy && (Rollback || CaKeyPath is not null) ? "-CopyName cannot be combined with -Rollback or -CaKeyPath"
             : Address.Length > 0 && (Rollback || SingleMember) ? "-Address cannot be combined with -Rollback or -SingleMember"
+            : Rollback && SingleMember ? "-Rollback cannot be combined with -SingleMember"
             : Address.Any(pair => pair.StartsWith(FromMember + "=", StringComparison.Ordinal)) ? "-Address cannot move the survivor"
             : LostMember.Contains(FromMember) ? "the member in -FromMember cannot be in -LostMember"
             : null;
@@ -236,7 +238,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
         // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
         string name = string.Join(',', ClusterName);
         string? file = (Backup?.Path ?? SnapshotPath) is { Length: > 0 } path ? FilePaths.Existing(this, path, literal: true)[0] : null;
-        file = Directory.Exists(file) ? RestoreTopology.NewestBackupIn(file, name) : file;
+        file = Directory.Exists(file) ? RestoreTopology.BestBackupIn(file, name, SourceCluster ?? KnownUid()) : file;
         if (_request is not null && _request.SnapshotPath != file)
         {
             throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
@@ -248,7 +250,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
             Survivor = FromMember,
             LostMembers = LostMember,
             SkipsHashCheck = SkipHashCheck,
-            MayBeForeign = AllowForeignSnapshot,
+            SourceCluster = SourceCluster,
             MayKeepRevision = AllowOldRevision,
             MayLackEncryptionKeys = AllowMissingEncryptionKey,
             RollsBack = Rollback,
@@ -261,13 +263,24 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new RestoreProcedure(context, _request!);
 
+    private EtcdTopology? GivenTopology => MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
+
+    private string DestinationFile => Path.Combine(FilePaths.New(this, Destination ?? CopyName ?? "."), RestoreTopology.FileName);
+
+    private string? KnownUid()
+    {
+        EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyStore.TryLoad(DestinationFile) : null);
+        return known is null ? null
+            : known.ClusterUid ?? StagedTopology.Find(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
+    }
+
     // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.
     private RestoreRequest ResolveTopology(RestoreRequest request)
     {
         EtcdNameValue[] addresses = [.. Address.Select(pair => new EtcdNameValue(pair))];
-        string path = Path.Combine(FilePaths.New(this, Destination ?? CopyName ?? "."), RestoreTopology.FileName);
+        string path = DestinationFile;
         string staging = FilePaths.New(this, StagingPath ?? Path.Combine(Path.GetDirectoryName(path)!, CommandText.StagingName));
-        EtcdTopology? given = MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
+        EtcdTopology? given = GivenTopology;
         EtcdTopology? existing = (given is null || CopyName is not null) && File.Exists(path)
             ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
         if (CopyName is not null)

@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -18,8 +19,8 @@ public abstract class ClusterStatusCommand : SshCommand
     public sealed override string[]? Member { get; set; }
 
     /// <summary>
-    /// The folders to search for each cluster's newest verified backup. Wildcards are allowed. An unreadable folder causes an error, but
-    /// the clusters are still queried.
+    /// The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost.
+    /// Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.
     /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string[] BackupPath { get; set; } = [];
@@ -84,7 +85,7 @@ public abstract class ClusterStatusCommand : SshCommand
             ChecksBackupsAndControlPlane = true,
             Backups = BackupPath.Length > 0 ? backups : null,
             BackupFolder = _backupFolders.Find(Directory.Exists),
-            Snapshots = [.. backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => b.Snapshot)],
+            Snapshots = [.. backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
         }, TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Querying clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,

@@ -21,7 +21,7 @@ public sealed class FindingTests
     [Fact]
     public void A_healthy_cluster_is_Ok_and_lists_what_was_not_checked()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Healthy);
+        EtcdClusterStatus status = ClusterStatus.Of(WithHosts(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "state=new", "state=existing") }));
 
         Assert.Equal((Ok, 0), (status.State, status.NextSteps.Count));
         Assert.All(status.Findings, f => Assert.Equal((CheckSkipped, EtcdFindingSeverity.NotChecked), (f.Id, f.Severity)));
@@ -196,7 +196,7 @@ public sealed class FindingTests
     {
         EtcdBackup[] backups = hoursAgo is not { } hours ? [] :
         [
-            new() { Path = "/b/1.db", Cluster = "prod", ClusterId = Healthy.Topology.ClusterId, Time = ModelFacts.Now.AddHours(-hours), Source = "", Snapshot = Healthy.Snapshots[0] },
+            new() { Path = "/b/1.db", Cluster = "prod", ClusterId = Healthy.Topology.ClusterId, Time = ModelFacts.Now.AddHours(-hours), Source = "", Snapshot = Healthy.Snapshots[0].Content },
         ];
 
         EtcdClusterStatus status = ClusterStatus.Of(Healthy with { Backups = backups, BackupFolder = "/b" });
@@ -298,7 +298,7 @@ public sealed class FindingTests
         EtcdAction first = ClusterStatus.Of(facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { Log = log }) }).NextSteps[0];
 
         Assert.Equal(isDamaged ? "Restore-EtcdCluster" : "Start-EtcdMember", first.Cmdlet);
-        Assert.Equal(isDamaged ? facts.Snapshots[0].Path : null, first.Parameters.GetValueOrDefault("SnapshotPath"));
+        Assert.Equal(isDamaged ? facts.Snapshots[0].Content.Path : null, first.Parameters.GetValueOrDefault("SnapshotPath"));
     }
 
     // Without --data-dir, etcd keeps its data in its working directory. https://github.com/kubernetes-retired/etcdadm/issues/379
@@ -345,7 +345,7 @@ public sealed class FindingTests
 
         Assert.Equal((NoQuorum, SeparateClusters), (status.State, Assert.Single(status.Findings, f => f.IsProblem).Id));
         EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet.Length > 0);
-        Assert.Equal((facts.Snapshots[0].Path, true), (restore.Parameters["SnapshotPath"], restore.Parameters["Rollback"]));
+        Assert.Equal((facts.Snapshots[0].Content.Path, true), (restore.Parameters["SnapshotPath"], restore.Parameters["Rollback"]));
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, restore.Condition);
     }
 
@@ -362,9 +362,19 @@ public sealed class FindingTests
     public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
     {
         StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
-        facts = WithHosts(facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Sha256} for id by image" } });
+        facts = WithHosts(facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Content.Sha256} for id by image" } });
 
         Assert.Equal("infra0", ClusterStatus.Of(facts).NextSteps[0].Parameters.GetValueOrDefault("FromMember"));
+    }
+
+    [Fact]
+    public void Members_that_could_bootstrap_again_are_a_note_with_the_command_that_prevents_it()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Healthy);
+
+        Assert.Equal(Ok, status.State);
+        Assert.EndsWith("-DisableBootstrap", Assert.Single(status.Findings.Single(f => f.Id == BootstrapEnabled).Actions).Command, StringComparison.Ordinal);
+        Assert.Contains(status.Notes, note => note.EndsWith("-DisableBootstrap", StringComparison.Ordinal));
     }
 
     private static EtcdFinding Problem(StatusFacts facts, EtcdClusterState expected)
@@ -394,6 +404,7 @@ public sealed class FindingTests
         {
             Details = facts.Details,
             Comparison = facts.Comparison,
+            UidKeys = facts.UidKeys,
             Snapshots = facts.Snapshots,
         };
 

@@ -18,6 +18,9 @@ internal static class ModelFacts
     public static readonly string StagingPath = Path.GetFullPath("/prod/etcd-staging");
     public static readonly DateTimeOffset Now = Make.Now.AddDays(1);
 
+    public const string Uid = "00000000-0000-0000-0000-00000000000a";
+    public const string OtherUid = "00000000-0000-0000-0000-00000000000b";
+
     private const string Peer = KubeadmCertificates.PeerName;
 
     private static readonly EtcdMember[] Members = [.. Enumerable.Range(0, 5).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
@@ -65,7 +68,9 @@ internal static class ModelFacts
                     Revision = RevisionOf(model.Expected),
                 }),
             ],
-            Snapshots = [Snapshot(topology, "/prod/backup.db", revision: 50)],
+            UidKeys = view.Quorum.Members.Where(m => model.Live == model.Expected && m.ServingState == EtcdServingState.Serving)
+                .ToDictionary(m => m.Member!, _ => new UidKey(Uid, RevisionOf(model.Expected))),
+            Snapshots = [new(Snapshot(topology, "/prod/backup.db", revision: 50))],
         };
     }
 
@@ -75,6 +80,7 @@ internal static class ModelFacts
         Length = 1,
         Sha256 = "sha256",
         Revision = revision,
+        ClusterUid = Uid,
         Members = [.. topology.Members.Select(m => new EtcdSnapshotMember("1", m.Name) { PeerUrls = [m.PeerUrl(topology)] })],
     };
 
@@ -95,7 +101,7 @@ internal static class ModelFacts
             InitialClusterToken = $"token-{data}",
             Members = Members[..size],
         };
-        return topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology)) };
+        return topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology)), ClusterUid = Uid };
     });
 
     private static InspectedHost HostOf(ModelCluster model, int index)
@@ -138,7 +144,11 @@ internal static class ModelFacts
             Unfinished.Repair => new() { [OperationKind.MemberChange] = $"Repair-EtcdMember -Member infra{size - 1}" },
             _ => [],
         };
-        return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records) { AppliedSettings = new(HasCaKey: true, null) };
+        return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records)
+        {
+            AppliedSettings = new(HasCaKey: true, null),
+            Records = [new(installed.ClusterId!, data == Data.Foreign ? OtherUid : Uid, Revision: 2)],
+        };
     }
 
     private static ClusterView ViewOf(ModelCluster model, EtcdTopology topology)

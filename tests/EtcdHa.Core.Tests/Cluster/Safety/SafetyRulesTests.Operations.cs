@@ -97,12 +97,10 @@ public sealed partial class SafetyRulesTests
         EtcdTopology first = Three with { ClusterId = null };
         ClusterFacts unbuilt = Facts(first, Empty(first, 0));
 
-        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed));
-        Assert.Equal(HostRole.Leftover, With(facts, Empty(Three, 0), renewed).RoleOf(renewed));
-        Assert.Equal(HostRole.Foreign, Facts(Three, Empty(Three, 0), renewed).RoleOf(renewed));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed, OtherCa())));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed with { Etcd = Host(Three, 1, clusterId: 0xB).Etcd }));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed with { KubeadmConfig = "infra0=https://10.9.9.6:2380" }));
+        Assert.Equal(HostRole.Leftover, facts.RoleOf(Host(Three, 2, clusterId: 0xB)));
+        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed with { Records = [new("c", OwnUid, 1)] }));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed with { Records = [new("c", OwnUid, 1)] }, OtherCa())));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(Uninstalled(renewed)));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(renewed)));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(Stopped(WithoutCertificates(renewed))));
@@ -204,7 +202,7 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(FreshnessRule.OfClusterId, With(two, Marked(restored[1], hasStarted: true)), Stale, AllBut(Restore));
         AssertAllows(FreshnessRule.OfClusterId, With(Facts(Three), restored[2]));
         AssertAllows(FreshnessRule.OfClusterId, With(two, Uninstalled(restored[2])));
-        AssertAllows(FreshnessRule.OfClusterId, With(two, WithCa(restored[2], OtherCa())));
+        AssertAllows(FreshnessRule.OfClusterId, With(two, Foreign(2)));
         AssertAllows(FreshnessRule.OfClusterId, Facts(Three, Marked(restored[0])));
         Wording.Approve(Text(FreshnessRule.OfClusterId, split, Operate));
     }

@@ -74,7 +74,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_host_that_missed_a_restore_can_be_repaired_or_uninstalled_and_is_not_started()
     {
-        ClusterFacts facts = WithQuorum(Facts(Three, Host(Three, 0), Host(Three, 1), Host(Three, 2, clusterId: 0xB)));
+        ClusterFacts facts = WithQuorum(Facts(Prod, Host(Prod, 0), Host(Prod, 1), Host(Prod, 2, clusterId: 0xB) with { Records = [new("b", OwnUid, 1)] }));
 
         Assert.Null(Refusal(facts, RepairMember, 2));
         Assert.Null(Refusal(facts, Stop, 2));
@@ -204,19 +204,6 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_change_of_the_schedule_that_was_interrupted_before_it_was_recorded_can_be_repeated() => Assert.Null(SafetyRules.Refusal(
         WithSchedule(Encrypted with { KeepLast = 3 }), new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { KeepLast = 3 } }));
-
-    [Theory]
-    [InlineData("infra0", true, true)] // The cluster was restored after the topology was saved.
-    [InlineData("infra0", false, false)]
-    [InlineData("other", true, false)]
-    public void An_old_host_with_another_cluster_ID_has_an_old_member_if_the_name_and_the_CA_match(string name, bool hasSameCa, bool expected)
-    {
-        EtcdTopology installed = Three with { InitialClusterToken = "restored", Members = [Three.Members[0] with { Name = name }] };
-        InspectedHost host = Host(Three, 0, clusterId: 0xB);
-        host = host with { Etcd = host.Etcd with { Own = [], Manifest = EtcdManifest.Write(installed, installed.Members[0]) } };
-
-        Assert.Equal(expected, RestoreRule.HasOldMember(host, Three, [hasSameCa ? CaFile : new(Make.Authority().Pem, Make.Now)]));
-    }
 
     // The topology has the schedule "Encrypted", and was the last one that this workstation applied.
     private static ClusterFacts WithSchedule(EtcdBackupScheduleSettings onHosts)

@@ -13,7 +13,7 @@ public sealed class BackupRetentionTests
         EtcdBackup[] backups = [.. Enumerable.Range(0, 480).Select(i => Backup("a", i * 0.5))];
         EtcdBackup other = Backup("b", 400);
 
-        IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true);
+        IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true, Assert.Fail);
 
         // The newest two; of 10, 9 and 8 o'clock; of the 23rd and the 22nd; of this week and the one that ended on the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
@@ -26,23 +26,23 @@ public sealed class BackupRetentionTests
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2), Backup("a", 3)];
         var retention = new BackupRetention(1, 0, 0, 0);
-        Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, _ => true));
-        Assert.Equal([backups[1], backups[3]], retention.SelectForDeletion(backups, b => b != backups[1]));
-        Assert.Empty(new BackupRetention(4, 0, 0, 0).SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes")));
+        Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, _ => true, Assert.Fail));
+        Assert.Equal([backups[1], backups[3]], retention.SelectForDeletion(backups, b => b != backups[1], Assert.Fail));
+        Assert.Empty(new BackupRetention(4, 0, 0, 0).SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes"), Assert.Fail));
     }
 
     [Fact]
     public void The_newest_backup_stays_although_it_is_not_verified()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2)];
-        Assert.Equal([backups[2]], new BackupRetention(0, 0, 7, 0).SelectForDeletion(backups, _ => true));
+        Assert.Equal([backups[2]], new BackupRetention(0, 0, 7, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
     }
 
     [Fact]
     public void A_verified_backup_stands_for_its_day_rather_than_a_newer_one_that_is_not()
     {
         EtcdBackup[] backups = [Backup("a", 0), Backup("a", 24, isVerified: false), Backup("a", 25)];
-        Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).SelectForDeletion(backups, _ => true));
+        Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
     }
 
     [Fact]
@@ -50,8 +50,52 @@ public sealed class BackupRetentionTests
     {
         EtcdBackup any = Backup("a", 0);
         EtcdBackup[] backups = [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
-        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true));
+        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
     }
+
+    [Fact]
+    public void A_late_backup_of_a_member_without_a_leader_is_neither_first_nor_kept_instead_of_the_good_one()
+    {
+        EtcdBackup good = At(Backup("a", 5), 27), stale = At(Backup("a", 0), 7) with { HasLeader = false };
+
+        Assert.Equal([good, stale], BackupRetention.ByCluster([stale, good]).Single());
+        Assert.Equal([stale], new BackupRetention(1, 0, 0, 0).SelectForDeletion([stale, good], _ => true, Assert.Fail));
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(900, true)]
+    public void Nothing_is_removed_while_the_last_backup_shows_a_data_loss(long revision, bool isMarked)
+    {
+        List<string> warnings = [];
+        EtcdBackup[] backups = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 0), revision) with { IsAfterDataLoss = isMarked }];
+
+        Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, warnings.Add));
+        Assert.Single(warnings);
+        Assert.Equal(backups[1], BackupRetention.ByCluster(backups).Single()[0]);
+    }
+
+    [Theory]
+    [InlineData("restored", "uid")]
+    [InlineData("a", "accepted")]
+    public void The_retention_continues_after_a_restore_or_an_accepted_loss_and_keeps_the_best_old_backup(string id, string uid)
+    {
+        EtcdBackup[] old = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 7), 3) with { IsAfterDataLoss = true }];
+        EtcdBackup current = At(Backup(id, 0), 1000) with { ClusterUid = uid };
+
+        Assert.Equal([old[0], old[2]], new BackupRetention(1, 0, 0, 0).SelectForDeletion([.. old, current], _ => true, Assert.Fail));
+    }
+
+    [Fact]
+    public void An_old_backup_with_a_time_in_the_future_is_no_sign_of_a_data_loss()
+    {
+        EtcdBackup future = At(Backup("a", -900), 5);
+
+        Assert.Equal([future], new BackupRetention(1, 0, 0, 0) { Now = Newest }.SelectForDeletion([future, At(Backup("a", 0), 9)], _ => true, Assert.Fail));
+    }
+
+    private static EtcdBackup At(EtcdBackup backup, long revision)
+        => backup with { ClusterUid = "uid", Snapshot = backup.Snapshot with { Revision = revision } };
 
     private static EtcdBackup Backup(string cluster, double hoursAgo, bool isVerified = true) => new()
     {

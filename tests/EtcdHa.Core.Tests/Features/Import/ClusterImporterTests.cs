@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Import;
@@ -295,6 +296,6 @@ public sealed class ClusterImporterTests
 
         public Task<T> CallAsync<T>(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
-            => throw new NotSupportedException();
+            => Task.FromResult((T)(object)new UidKey(null, 1));
     }
 }

@@ -1,41 +1,58 @@
-using System.Text;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Import;
 
-/// <summary>Which cluster a refresh follows. The stale topology knows cluster a1 and the CA "ours".</summary>
+/// <summary>Which cluster a refresh follows. The stale topology knows the cluster ID a1, the UID "prod" and the CA "ours".</summary>
 public sealed class ClusterRecognitionTests
 {
-    // Each host is "member name/cluster ID/CA", "wiped" or "down".
-    [Theory]
-    [InlineData("infra0/a1/ours b0/b2/theirs infra2/a1/ours", "a1")]
-    [InlineData("infra0/a1/ours b0/b2/theirs b1/b2/theirs", "a1")]
-    [InlineData("infra0/a1/ours infra1/b2/theirs infra2/b2/theirs", "a1")]
-    [InlineData("infra0/a1/ours b0/b2/ours b1/b2/ours", "a1")]
-    [InlineData("down infra1/b2/theirs infra2/b2/theirs", null)]
-    [InlineData("wiped b0/b2/theirs b1/b2/theirs", null)]
-    [InlineData("wiped wiped infra2/b2/theirs", null)]
-    [InlineData("wiped down wiped", null)]
-    [InlineData("infra0/a1/rotated down wiped", "a1")]
-    [InlineData("infra0/a1/ours infra1/c3/ours infra2/c3/ours", "c3")]
-    [InlineData("infra0/c3/ours b0/b2/theirs down", "c3")]
-    [InlineData("infra0/c3/rotated b0/b2/theirs infra2/c3/rotated", "c3")]
-    public void D3_A_refresh_follows_a_restore_but_never_another_cluster(string hosts, string? expected)
-    {
-        EtcdTopology stale = Samples.Page() with { ClusterId = "a1" };
-        SurveyedHost[] answers = [.. hosts.Split(' ').Zip(stale.Members).Where(h => h.First != "down").Select(h => Host(h.Second, h.First.Split('/')))];
+    private static readonly Dictionary<string, string> Authorities =
+        new[] { "ours", "theirs", "rotated" }.ToDictionary(name => name, _ => Make.Authority().Pem);
 
-        Assert.Equal(expected, ClusterRecognition.Identify(stale, Authority("ours"), answers));
+    // Each host is "member name/cluster ID/CA/recorded UID", or "-" if it is wiped or down.
+    [Theory]
+    [InlineData("infra0/a1/ours/ b0/b2/theirs/ infra2/a1/ours/", "a1")]
+    [InlineData("infra0/a1/ours/ b0/b2/theirs/ b1/b2/theirs/", "a1")]
+    [InlineData("infra0/a1/ours/ infra1/b2/theirs/ infra2/b2/theirs/", "a1")]
+    [InlineData("infra0/a1/ours/ b0/b2/ours/ b1/b2/ours/", "a1")]
+    [InlineData("- infra1/b2/theirs/ infra2/b2/theirs/", null)]
+    [InlineData("- b0/b2/theirs/ b1/b2/theirs/", null)]
+    [InlineData("- - infra2/b2/theirs/", null)]
+    [InlineData("infra0/a1/rotated/prod - -", "a1")]
+    [InlineData("infra0/a1/ours/prod infra1/c3/ours/prod infra2/c3/ours/prod", "c3")]
+    [InlineData("infra0/c3/ours/prod b0/b2/theirs/ -", "c3")]
+    [InlineData("infra0/c3/rotated/prod b0/b2/theirs/ infra2/c3/rotated/prod", "c3")]
+    [InlineData("infra0/b2/theirs/other infra1/b2/theirs/other infra2/b2/theirs/other", null)]
+    [InlineData("infra0/b2/theirs/ infra1/b2/theirs/ infra2/b2/theirs/", null)]
+    [InlineData("infra0/b2/ours/other infra1/b2/ours/other infra2/b2/ours/other", null)]
+    [InlineData("infra0/a1/ours/other infra1/a1/ours/other infra2/a1/ours/other", null)]
+    public void A_refresh_follows_a_restore_but_never_another_cluster(string hosts, string? expected)
+        => Assert.Equal(expected, Identify(hosts, named: null));
+
+    [Theory]
+    [InlineData("other", "b2")]
+    [InlineData("b2", null)]
+    public void A_refresh_follows_another_cluster_only_if_its_UID_is_named(string named, string? expected)
+        => Assert.Equal(expected, Identify("infra0/b2/theirs/other - -", named));
+
+    private static string? Identify(string hosts, string? named)
+    {
+        EtcdTopology stale = Samples.Page() with { ClusterId = "a1", ClusterUid = "prod" };
+        IEnumerable<SurveyedCluster> clusters = hosts.Split(' ').Zip(stale.Members).Where(h => h.First != "-")
+            .Select(h => Host(h.Second, h.First.Split('/'))).GroupBy(h => h.ClusterId!)
+            .Select(same => new SurveyedCluster(same.Key, same.First().Identity.Uid, [.. same], HasQuorum: false));
+        return ClusterRecognition.Identify(stale, ClusterIdentity.Of(stale, new(Authorities["ours"], default)), clusters, named)?.Id;
     }
 
-    private static SurveyedHost Host(EtcdMember via, string[] facts) => facts is [var name, var id, var ca]
-        ? new(via, Files($"--name={name}"), new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authority(ca) }) { ClusterId = id }
-        : new(via, Files(), new Dictionary<string, string>());
-
-    private static ObservedHost Files(params string[] flags) => new("host", "", EtcdCommandLine.Read(flags, [], []), null, null);
-
-    private static string Authority(string name) => Pem.Write(Pem.Certificate, Encoding.ASCII.GetBytes(name));
+    private static SurveyedHost Host(EtcdMember via, string[] facts) => new(
+        via, new("host", "", EtcdCommandLine.Read([$"--name={facts[0]}"], [], []), null, null),
+        new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authorities[facts[2]] })
+    {
+        ClusterId = facts[1],
+        Records = facts[3].Length == 0 ? [] : [new(facts[1], facts[3], 1)],
+    };
 }

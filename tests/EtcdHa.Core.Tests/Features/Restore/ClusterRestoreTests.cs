@@ -88,25 +88,16 @@ public sealed class ClusterRestoreTests
     }
 
     [Theory, InlineData(0, null), InlineData(32, null), InlineData(8192, "SnapshotRejected")]
-    public void A_foreign_or_unsealed_file_is_taken_only_where_that_is_allowed_and_a_damaged_one_never(int cut, string? whenAllowed)
+    public void A_file_without_a_checksum_needs_the_switch_and_a_damaged_file_is_always_refused(int cut, string? whenAllowed)
     {
         using var files = new TemporaryFolder();
         File.WriteAllBytes(files["a.db"], SnapshotReaderTests.Bytes("3.5.30")[..^cut]);
         using var file = OpenSnapshot.Of(files["a.db"], Token);
-        EtcdTopology topology = Samples.Page() with { Members = [new("other", "192.0.2.1")] };
 
-        string? Error(bool isForeign, bool skipsHash) => ErrorOf(() =>
-        {
-            RestoreSource source = RestoreSource.Of(file, new("prod") { SkipsHashCheck = skipsHash }, Token);
-            if (!isForeign)
-            {
-                source.RequireFrom(topology);
-            }
-        });
+        string? Error(bool skipsHash) => ErrorOf(() => RestoreSource.Of(file, new("prod") { SkipsHashCheck = skipsHash }, Token));
 
-        Assert.Equal("SnapshotRejected", Error(isForeign: false, skipsHash: true));
-        Assert.Equal(cut == 0 ? null : "SnapshotRejected", Error(isForeign: true, skipsHash: false));
-        Assert.Equal(whenAllowed, Error(isForeign: true, skipsHash: true));
+        Assert.Equal(cut == 0 ? null : "SnapshotRejected", Error(skipsHash: false));
+        Assert.Equal(whenAllowed, Error(skipsHash: true));
     }
 
     [Fact]

@@ -14,9 +14,9 @@ public sealed class RecoveryOptionsTests
     {
         StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
         EtcdSnapshot older = ModelFacts.Snapshot(facts.Topology, "older", 20), newer = ModelFacts.Snapshot(facts.Topology, "newer", 500);
-        EtcdSnapshot foreign = newer with { Path = "foreign", Revision = 900, Members = [new("1", "a") { PeerUrls = ["https://a:1"] }] };
+        EtcdSnapshot foreign = newer with { Path = "foreign", Revision = 900, ClusterUid = ModelFacts.OtherUid };
 
-        IReadOnlyList<EtcdRecoveryOption> found = Options(facts with { Snapshots = [foreign, older, newer] });
+        IReadOnlyList<EtcdRecoveryOption> found = Options(facts with { Snapshots = [new(foreign), new(older), new(newer)] });
 
         Assert.Equal([(1, "newer"), (2, "infra0"), (3, "older"), (null, "infra1"), (null, "infra2"), (null, "foreign")], found.Select(o => (o.Number, o.Source)));
         Assert.Matches(@"\b20\b.*\b500\b", found[2].DataLoss);
@@ -56,5 +56,5 @@ public sealed class RecoveryOptionsTests
             StringComparison.Ordinal);
     }
 
-    private static IReadOnlyList<EtcdRecoveryOption> Options(StatusFacts facts) => RecoveryOptions.Of(facts, _ => null);
+    private static IReadOnlyList<EtcdRecoveryOption> Options(StatusFacts facts) => RecoveryOptions.Of(facts);
 }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
@@ -28,6 +30,9 @@ public sealed class RestoreRunTests : IAsyncDisposable
     private const string RestoreFails = "/run/restore-fails";
 
     private static readonly byte[] Snapshot = SnapshotReaderTests.Bytes("3.5.30");
+
+    private static readonly string SnapshotCluster =
+        ClusterIdentity.Of(SnapshotReader.Read(new MemoryStream(Snapshot), "", CancellationToken.None), null).Name;
 
     private readonly List<Socket> _sockets = [];
     private readonly FakeEtcdClient _etcd = new();
@@ -86,7 +91,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, MayBeForeign = true };
+        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, SourceCluster = SnapshotCluster };
         Hosts[1].Write(RestoreFails, "");
         Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
         string first = Hosts[0].Read(RestoreLog);
@@ -133,7 +138,16 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
 
         await RequireRefusedAsync(
-            expected, fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true } : Survivor);
+            expected, fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster } : Survivor);
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_cannot_be_identified_is_refused_unless_its_own_cluster_is_named()
+    {
+        await BuildAsync();
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+
+        await RequireRefusedAsync("RestoreSourceUnidentified", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = "1" });
     }
 
     [Fact]
@@ -143,7 +157,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
         Directory.Delete(Cluster.StagingPath, recursive: true);
 
-        await RequireRefusedAsync("HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true });
+        await RequireRefusedAsync("HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster });
         Assert.False(Directory.Exists(Cluster.StagingPath));
     }
 
@@ -285,7 +299,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source = Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", MayBeForeign = true };
+        RestoreRequest source = Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster };
         Hosts[1].Write(RestoreFails, "");
         await RestoreAsync(source);
         File.Delete(Hosts[1][RestoreFails]);

@@ -1,4 +1,6 @@
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Host.BackupTimer;
@@ -9,6 +11,7 @@ public sealed class BackupScriptTests
 {
     private const int Now = 1_800_000_000;
     private const int Hour = 3600;
+    private const string Uid = "00000000-0000-0000-0000-00000000000a";
 
     // The interval is 6 hours, so a record is recent for 7.5 hours.
     [Theory]
@@ -67,6 +70,46 @@ public sealed class BackupScriptTests
             left.Order());
     }
 
+    // The member is at revision 50.
+    [Theory]
+    [InlineData(90, true, 1)]
+    [InlineData(20, false, 1)] // The empty cluster has passed the old revision.
+    [InlineData(20, false, 0)]
+    public async Task After_a_data_loss_the_timer_warns_and_deletes_nothing(int oldRevision, bool hasKey, int leader)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{oldRevision}.db", "");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r5.db", "");
+        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} 10\n");
+        host.Write("/run/uid", hasKey ? Uid : "");
+
+        Assert.Equal(0, await RunAsync(host, leader, "", new() { KeepLast = 1 }));
+
+        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        Assert.Equal([(5, false), (oldRevision, false), (50, true)], backups.OrderBy(b => (b.Time, b.Revision)).Select(b => ((int)b.Revision, b.IsAfterDataLoss)));
+        Assert.Contains("lost data", host.Read(BackupScript.StatusPath), StringComparison.Ordinal);
+        Assert.Equal($"{Uid} 10\n", host.Read($"{ClusterRecord.Folder}/c"));
+    }
+
+    [Theory]
+    [InlineData(1, 50)]
+    [InlineData(0, 10)]
+    public async Task A_backup_records_whether_it_had_a_leader_and_ignores_the_backups_of_an_earlier_UID(int leader, int recorded)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.db", "");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.info", $"{ClusterUid.New()} true true false\n");
+        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} 10\n");
+        host.Write("/run/uid", Uid);
+
+        Assert.Equal(0, await RunAsync(host, leader, "", new() { KeepLast = 1 }));
+
+        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        Assert.Equal(2, backups.Count);
+        Assert.Equal((Uid, leader != 0, false), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.IsAfterDataLoss)).Single());
+        Assert.Equal($"{Uid} {recorded}\n", host.Read($"{ClusterRecord.Folder}/c"));
+    }
+
     private static async Task<int> RunAsync(TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null)
     {
         EtcdTopology topology = Samples.Page();
@@ -79,7 +122,7 @@ public sealed class BackupScriptTests
             #!/bin/sh
             case $1 in
                 endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision 50 DBSize 4 IsLearner false ;;
-                get) echo '{record}' ;;
+                get) if [ "$2" = {ClusterUid.Key} ]; then cat /run/uid 2>/dev/null || :; else echo '{record}'; fi ;;
                 snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
                 *) echo "$*" >> /run/writes ;;
             esac

@@ -18,7 +18,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
             echo {snapshot} | base64 -d > /var/lib/etcd/s.db
             podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/s.db --data-dir /var/lib/etcd/new
             """));
-        WhileStopped("cd /var/lib/etcd; rm -r member; mv new/member .; rm -r new s.db");
+        MemberData.WhileStopped(Hosts, "cd /var/lib/etcd; rm -r member; mv new/member .; rm -r new s.db");
 
         FollowAdvice(folder, status => status.Findings.Any(f => f.Id == EtcdFindingId.SeparateClusters));
     }
@@ -28,7 +28,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
     public void Members_that_all_panic_on_their_data_are_restored_from_the_backup()
     {
         using OperatorFolder folder = BuildWithBackup();
-        WhileStopped("dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
+        MemberData.WhileStopped(Hosts, "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
 
         FollowAdvice(folder, status => status.Findings.Count(f => f.Id == EtcdFindingId.MemberDataLost) == Hosts.Count);
     }
@@ -59,12 +59,6 @@ public sealed class DeadEndTests(OwnClusters clusters)
         folder.Succeed("T | Repair-EtcdMember -Member infra2");
 
         Assert.Equal("yes", Hosts[2].Kept());
-    }
-
-    private static void WhileStopped(string script)
-    {
-        Parallel.ForEach(Hosts, host => host.Root($"mv {MemberData.Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done", timeoutSec: 90));
-        Parallel.ForEach(Hosts, host => host.Root($"{script}\nmv /var/tmp/etcd.yaml {MemberData.Manifest}"));
     }
 
     private static void FollowAdvice(OperatorFolder folder, Func<EtcdClusterStatus, bool> isDiagnosed)

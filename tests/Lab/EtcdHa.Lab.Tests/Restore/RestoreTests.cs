@@ -152,7 +152,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Wipe([.. _hosts]);
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
         Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}'"));
-        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -AllowForeignSnapshot"));
+        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -SourceCluster 1"));
         RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
         Assert.True(Watch(from: 1) > seen);
     }

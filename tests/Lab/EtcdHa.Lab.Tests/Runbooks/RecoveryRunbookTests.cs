@@ -35,6 +35,31 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
+    public void Recover_a_running_cluster_that_has_lost_its_data()
+    {
+        Install();
+        Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
+        Members[0].Ctl("ctl put kept scheduled");
+        Succeed("Register-EtcdBackupSchedule ./etcd.yaml -Interval 24h -KeepLast 1");
+        MemberData.StartEmpty(Members);
+
+        // The empty cluster passes the old revision, and is backed up twice.
+        Members[0].Ctl("for i in $(seq 8); do ctl put new $i; done");
+        Array.ForEach([.. Members, .. Members], host => host.Root("systemctl start etcdha-backup"));
+        Assert.Contains("lost data", string.Concat(Succeed("Backup-EtcdCluster ./etcd.yaml ./backups").Warnings), StringComparison.Ordinal);
+        Assert.Empty(Succeed("Remove-EtcdBackup ./backups -KeepLast 1 -PassThru -Confirm:$false").Output);
+        using RunbookRun runbook = Open("data-loss.md");
+
+        runbook.RunUntil("the cluster loses its data again");
+        RequireCluster(Members, kept: "scheduled");
+        Assert.Empty(Succeed("(Get-EtcdCluster ./etcd.yaml -BackupPath ./backups).Findings | Where-Object Id -eq ClusterDataLost").Output);
+
+        MemberData.StartEmpty(Members);
+        runbook.RunToEnd();
+        Assert.Equal("RestoreSourceForeign", ErrorOf($"Import-EtcdTopology ./etcd.yaml | {Restore} -Rollback"));
+    }
+
+    [LabFact]
     public void Rebuild_a_cluster_from_a_backup()
     {
         using IDisposable apiServer = InstallAndBackUp();

@@ -1,0 +1,104 @@
+using System.Globalization;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>Whether a host, a backup or a snapshot belongs to a cluster.</summary>
+internal enum Ownership
+{
+    /// <summary>Only the operator can know. A name or an address is no evidence, because people reuse them.</summary>
+    Unknown,
+
+    Ours,
+
+    Foreign,
+}
+
+/// <summary>What a topology, a host, a backup or a snapshot has recorded about its cluster.</summary>
+internal sealed record ClusterIdentity(string? Uid)
+{
+    /// <summary>The current cluster ID, followed by the IDs from before a restore.</summary>
+    public IReadOnlyList<string> ClusterIds { get; init; } = [];
+
+    /// <summary>The fingerprints of the CA certificates.</summary>
+    public IReadOnlyList<string> Cas { get; init; } = [];
+
+    /// <summary>Values that no other cluster has: the fingerprints of peer certificates, a unique token, and IDs made from it.</summary>
+    public IReadOnlyList<string> UniqueValues { get; init; } = [];
+
+    /// <summary>The value with which the operator names this cluster in -SourceCluster.</summary>
+    public string Name => Uid ?? (ClusterIds is [var id, ..] ? id : "unknown");
+
+    /// <param name="ca">The CA file in the staging folder.</param>
+    /// <param name="peers">The peer certificates in the staging folder.</param>
+    public static ClusterIdentity Of(EtcdTopology topology, PlacedCertificate? ca = null, IEnumerable<PlacedCertificate>? peers = null)
+    {
+        string[] ids = topology.ClusterId is not null || EtcdIds.AreKnown(topology) ? [EtcdIds.Hex(EtcdIds.ClusterId(topology))] : [];
+        string[] fromToken = !EtcdIds.AreUnique(topology) ? []
+            : [topology.InitialClusterToken!, .. ids, .. topology.Members.Select(m => EtcdIds.Hex(EtcdIds.MemberId(topology, m)))];
+        return new(topology.ClusterUid)
+        {
+            ClusterIds = ids,
+            Cas = [.. ca?.Fingerprints ?? []],
+            UniqueValues = [.. fromToken, .. (peers ?? []).SelectMany(peer => peer.Fingerprints.Take(1))],
+        };
+    }
+
+    /// <param name="clusterId">The ID in the host's data; null if it has none.</param>
+    /// <param name="records">The host's records. Only the record of <paramref name="clusterId"/> gives the UID, because a host that was
+    /// reused by hand keeps its old records.</param>
+    public static ClusterIdentity OfHost(
+        string? clusterId, IReadOnlyList<ClusterRecord> records, PlacedCertificate? ca, PlacedCertificate? peer)
+    {
+        string[] ids = clusterId is null ? [] : [clusterId];
+        return new(records.FirstOrDefault(record => record.ClusterId == clusterId)?.Uid)
+        {
+            ClusterIds = [.. ids, .. records.Select(record => record.ClusterId)],
+            Cas = [.. ca?.Fingerprints ?? []],
+            UniqueValues = [.. ids, .. peer?.Fingerprints.Take(1) ?? []],
+        };
+    }
+
+    /// <param name="backup">The backup that the snapshot is part of, if any.</param>
+    public static ClusterIdentity Of(EtcdSnapshot snapshot, EtcdBackup? backup)
+    {
+        // A snapshot has no cluster ID, but the ID follows from the member IDs until the membership changes.
+        ulong[] members = [.. snapshot.Members.Select(m => m.Id).Where(EtcdIds.IsHex)
+            .Select(id => ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))];
+        string id = backup?.ClusterId ?? EtcdIds.Hex(EtcdIds.ClusterId(members));
+
+        // Anybody can edit backup.json, and a restore by hand brings the key of another cluster.
+        if (backup?.ClusterUid is { } recorded && (snapshot.ClusterUid ?? recorded) != recorded)
+        {
+            return new(Uid: null) { ClusterIds = [id] };
+        }
+
+        // With etcd's default token, the IDs of the first members follow from their addresses alone.
+        ulong[] unique = [.. members.Except(snapshot.Members.Select(m => EtcdIds.MemberId(m.PeerUrls, token: null)))];
+        return new(backup?.ClusterUid ?? snapshot.ClusterUid)
+        {
+            ClusterIds = [id],
+            UniqueValues = [.. unique.Select(EtcdIds.Hex), .. unique.Length == members.Length ? [id] : Array.Empty<string>()],
+        };
+    }
+
+    public static ClusterIdentity Of(EtcdBackup backup) => Of(backup.Snapshot, backup);
+
+    public static ClusterIdentity Of(ScheduledBackup backup)
+        => new(backup.Uid) { ClusterIds = [backup.ClusterId], UniqueValues = [backup.ClusterId] };
+
+    /// <summary>Decides whether something belongs to this cluster. No other code answers this question.</summary>
+    public Ownership Owns(ClusterIdentity found)
+    {
+        if (Uid is not null && found.Uid is not null)
+        {
+            return Uid == found.Uid ? Ownership.Ours : Ownership.Foreign;
+        }
+
+        bool hasSameIdAndCa = ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains);
+        return hasSameIdAndCa || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
+    }
+}

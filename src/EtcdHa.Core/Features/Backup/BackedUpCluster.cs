@@ -1,0 +1,56 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>The cluster that answers at the topology's addresses: its identity, and whether it has lost data.</summary>
+/// <param name="Keys">The UID key of each healthy voter.</param>
+internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History, IReadOnlyDictionary<EtcdMember, UidKey> Keys)
+{
+    /// <summary>Null if no member answers.</summary>
+    public string? Id { get; private init; }
+
+    /// <summary>Null if no member answers and the topology has no UID.</summary>
+    public string? Uid => History.Cluster.Uid;
+
+    public DataLoss? Loss => History.LossOf(Id, Keys);
+
+    /// <param name="hosts">The answers of the reachable hosts, for <see cref="ClusterRecorder.HistoryOf"/>.</param>
+    /// <param name="caSha256">The fingerprint of the hosts' CA; null if unknown.</param>
+    /// <param name="backups">The backups on the workstation, of any cluster.</param>
+    public static async Task<BackedUpCluster> ObserveAsync(
+        ClusterContext context, ClusterView view, IReadOnlyList<(EtcdMember Member, HostAnswer Answer)> hosts, string? caSha256,
+        IReadOnlyList<EtcdBackup> backups, CancellationToken cancellationToken)
+    {
+        IReadOnlyDictionary<EtcdMember, UidKey> keys =
+            await UidKey.ReadAllAsync(context.Etcd, view.Quorum, context.Events.Verbose, cancellationToken);
+        EtcdTopology topology = context.Topology;
+        string? id = view.Quorum.ClusterId ?? view.Quorum.Members.Select(m => m.Health?.ClusterId).OfType<string>().FirstOrDefault();
+
+        // The topology comes last, because another cluster may have taken over its addresses.
+        string[] recorded =
+        [
+            .. hosts.SelectMany(host => host.Answer.Of(ClusterRecord.Query)).Where(r => r.ClusterId == id).Select(r => r.Uid),
+            .. keys.Values.Select(key => key.Uid).OfType<string>(),
+        ];
+        string? uid = recorded.Contains(topology.ClusterUid) ? topology.ClusterUid
+            : recorded.FirstOrDefault()
+                ?? (id is null || id == topology.ClusterId ? topology.ClusterUid : null)
+                ?? (id is null ? null : ClusterUid.Derive(id, caSha256));
+        ClusterIdentity cluster = ClusterIdentity.Of(topology with { ClusterId = id ?? topology.ClusterId, ClusterUid = uid });
+        if (ClusterIdentity.Of(topology).Owns(cluster) == Ownership.Foreign)
+        {
+            context.Events.Warning(
+                $"The members have the cluster UID {uid}, but the topology has {topology.ClusterUid}. Run Get-EtcdCluster.");
+        }
+
+        return new(view, ClusterRecorder.HistoryOf(context, cluster, hosts).With(backups), keys) { Id = id };
+    }
+
+    /// <summary>Checks whether a member still has the data that most members have lost.</summary>
+    public bool HasKeptData(EtcdMember member)
+        => Loss is not null && Keys.TryGetValue(member, out UidKey? key) && History.HasKey(key) && !Keys.Values.All(History.HasKey);
+}

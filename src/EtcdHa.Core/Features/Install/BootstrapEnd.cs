@@ -1,0 +1,48 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Ends a first installation: records the cluster's UID, and sets <c>initial-cluster-state=existing</c> on all members.</summary>
+internal static class BootstrapEnd
+{
+    // An empty etcd is at revision 1, and the UID key is the first write.
+    private const long UnusedRevision = 2;
+
+    public static bool IsUnfinished(ClusterContext context)
+        => context.Guard?.Facts.Members.Any(host => host.Operations.ContainsKey(OperationKind.Installation)) == true;
+
+    public static Task BeginAsync(ClusterContext context, CancellationToken cancellationToken)
+        => OperationRecord.BeginAsync(context.Hosts, OperationKind.Installation, "Install-EtcdCluster", cancellationToken);
+
+    /// <param name="context">The cluster, with its recorded ID.</param>
+    public static async Task RunAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
+    {
+        await ClusterRecorder.UpdateAsync(context, cancellationToken);
+        EtcdTopology topology = context.Topology;
+        UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
+
+        // Without clients, the cluster need not be stable between the restarts, and a cluster of one or two may lose its quorum.
+        ClusterContext restarting = key.Revision > UnusedRevision ? context : context with
+        {
+            Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
+            Events = context.Events with { Warning = context.Events.Verbose },
+        };
+        var failures = new HostFailures(restarting.Events);
+        QuorumGuard guard = restarting.NewQuorumGuard();
+        request = request with { Topology = topology, Settings = request.Settings with { DisableBootstrap = true } };
+        await restarting.With(failures.Events).RollAsync(guard, topology.Members, RestartAsync, cancellationToken);
+        failures.ThrowIfAny();
+        await OperationRecord.EndAsync(context.Hosts, OperationKind.Installation, cancellationToken);
+
+        async Task RestartAsync(EtcdMember member, CancellationToken token)
+        {
+            context.Events.Progress(member, "Disabling bootstrapping");
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            MemberTarget target = request.Target(member, session);
+            var tools = new StepTools(restarting.Log, new QuorumGuardHook(guard, session, target));
+            await StaticPodInstaller.InstallAsync(session, target, expected: null, EtcdManifestGenerator.Native, tools, token);
+        }
+    }
+}

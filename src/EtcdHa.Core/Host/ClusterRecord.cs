@@ -1,0 +1,56 @@
+using System.Globalization;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>
+/// Says which cluster an etcd cluster ID belongs to, and which revision it has reached. A host has one record for each ID that its cluster
+/// has had. The records are outside the data directory, so they survive the loss of the data.
+/// </summary>
+/// <param name="Revision">A revision at which etcd had <see cref="ClusterUid.Key"/>; 0 until that key has been written.</param>
+internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision)
+{
+    /// <summary>The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION [reset]".</summary>
+    public const string Folder = "/var/lib/etcdha/clusters";
+
+    private const string Reset = "reset";
+
+    public static HostQuery<IReadOnlyList<ClusterRecord>> Query { get; } = new(
+        $$"""
+        for file in {{Folder}}/*; do
+            if [ -f "$file" ] && read -r line < "$file"; then printf 'cluster-record|%s %s\n' "${file##*/}" "$line"; fi
+        done
+
+        """.ReplaceLineEndings("\n"),
+        answer => [.. answer.Values("cluster-record").Select(Parse).OfType<ClusterRecord>()]);
+
+    /// <summary>Whether a restore could not raise the revision, so that the revisions under other cluster IDs are not comparable.</summary>
+    public bool IsRevisionReset { get; init; }
+
+    /// <summary>The script that saves the record. It never lowers a revision, and deletes the records of other clusters.</summary>
+    public string WriteScript => string.Create(CultureInfo.InvariantCulture, $$"""
+        mkdir -p {{Folder}}
+        known=-1
+        for file in {{Folder}}/*; do
+            if [ ! -f "$file" ] || ! read -r uid revision reset < "$file"; then continue; fi
+            if [ "$uid" != {{Uid}} ]; then rm -f -- "$file"; elif [ "${file##*/}" = {{ClusterId}} ]; then known=$revision; fi
+        done
+        if ! [ "$known" -ge {{Revision}} ] 2>/dev/null; then
+            echo {{Line}} > {{Folder}}/.new
+            sync {{Folder}}/.new
+            mv -f {{Folder}}/.new {{Folder}}/{{ClusterId}}
+        fi
+
+        """).ReplaceLineEndings("\n");
+
+    private string Line => string.Create(CultureInfo.InvariantCulture, $"{Uid} {Revision}{(IsRevisionReset ? " " + Reset : "")}");
+
+    /// <summary>Parses the text of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
+    public static ClusterRecord? Parse(string? text)
+        => text?.Trim().Split(' ') is [var id, var uid, var number, .. var flags] && EtcdIds.IsHex(id) && ClusterUid.Parse(uid) is not null
+            && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long revision)
+            ? new(id, uid, revision) { IsRevisionReset = flags is [Reset] }
+            : null;
+
+    public override string ToString() => $"{ClusterId} {Line}";
+}

@@ -1,0 +1,160 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host.BackupTimer;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The model's cluster has a backup with revision 50.</summary>
+public sealed class DataLossFindingTests
+{
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
+    private static readonly StatusFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(900)]
+    public void A_cluster_that_started_empty_is_rolled_back_to_the_backup(long revision)
+    {
+        StatusFacts facts = Emptied(Healthy, revision);
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        EtcdFinding finding = Assert.Single(status.Findings, f => f.IsProblem);
+        Assert.Equal((EtcdClusterState.AtRisk, EtcdFindingId.ClusterDataLost), (status.State, finding.Id));
+        Assert.EndsWith("-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, status.NextSteps.Single(step => step.Cmdlet == "Clear-EtcdAlarm").Condition);
+        Assert.Equal(status.NextSteps[0].Command, RecoveryOptions.Of(facts)[0].Command);
+    }
+
+    [Fact]
+    public void A_backup_of_the_empty_cluster_is_not_advised_although_its_revision_is_higher()
+    {
+        SavedSnapshot late = new(Snapshot("late.db", 800) with { ClusterUid = null }, Backup("late.db", 800));
+
+        Assert.Equal(["/prod/backup.db"], Sources(Emptied(Healthy, 900) with { Snapshots = [late, .. Healthy.Snapshots] }));
+    }
+
+    [Fact]
+    public void The_one_member_that_kept_its_data_is_the_source_and_is_not_repaired_without_a_question()
+    {
+        StatusFacts facts = Emptied(Healthy, 300);
+        facts = facts with
+        {
+            UidKeys = new Dictionary<EtcdMember, UidKey>(facts.UidKeys) { [facts.Topology.Members[0]] = new(ModelFacts.Uid, 200) },
+            Comparison = [facts.Comparison[0] with { State = EtcdDataState.Inconsistent }, .. facts.Comparison.Skip(1)],
+        };
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
+
+        Assert.EndsWith("-FromMember infra0 -ClusterName prod -Rollback", steps[0].Command, StringComparison.Ordinal);
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, steps.Single(step => step.Cmdlet == "Repair-EtcdMember").Condition);
+    }
+
+    [Fact]
+    public void A_majority_without_the_UID_key_does_not_overrule_a_member_without_a_question()
+    {
+        StatusFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Records = [] }), 300) with
+        {
+            Snapshots = [],
+            Comparison = [Healthy.Comparison[0] with { State = EtcdDataState.Inconsistent }, .. Healthy.Comparison.Skip(1)],
+        };
+
+        Assert.Equal(EtcdActionCondition.DataIsUnwanted, Assert.Single(ClusterStatus.Of(facts).NextSteps).Condition);
+    }
+
+    [Fact]
+    public void Without_a_quorum_the_survivor_of_an_empty_bootstrap_comes_after_the_backup_and_needs_an_answer()
+    {
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(
+            facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { HasUidKey = false }) }).NextSteps;
+
+        Assert.Equal("/prod/backup.db", steps[0].Parameters["SnapshotPath"]);
+        Assert.Equal(("infra0", EtcdActionCondition.DataIsUnwanted), (steps[1].Parameters["FromMember"], steps[1].Condition));
+    }
+
+    [Fact]
+    public void A_better_backup_on_a_host_is_downloaded_first()
+    {
+        ScheduledBackup scheduled = new("/backups/c.db", Healthy.Topology.ClusterId!, default, 70) { Uid = ModelFacts.Uid, HasUidKey = true };
+
+        IReadOnlyList<EtcdAction> steps =
+            ClusterStatus.Of(Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Backups = [scheduled] }), 1)).NextSteps;
+
+        Assert.Equal(("Copy-EtcdBackup", EtcdActionCondition.ProblemPersists), (steps[0].Cmdlet, steps[1].Condition));
+    }
+
+    [Fact]
+    public void A_read_only_cluster_below_its_backup_has_lost_data()
+    {
+        EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
+        StatusFacts facts = new(
+            Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } },
+            Healthy.Cluster with { Topology = stacked, Hosts = [.. Healthy.Cluster.Hosts.Select(host => host with { Records = [] })] })
+        {
+            Details = Healthy.Details,
+            Snapshots = [new(Snapshot("old.db", 721) with { ClusterUid = null }, Backup("old.db", 721))],
+            UidKeys = Healthy.UidKeys,
+        };
+
+        EtcdFinding finding = ClusterDiagnosis.Of(Emptied(facts, 265)).Single(f => f.Id == EtcdFindingId.ClusterDataLost);
+
+        Wording.Mentions(finding.Actions[0].Description, "old.db");
+        Assert.Equal("Clear-EtcdAlarm", finding.Actions[^1].Cmdlet);
+    }
+
+    [Fact]
+    public void The_snapshot_of_another_cluster_on_the_same_addresses_is_neither_advised_nor_compared()
+    {
+        SavedSnapshot other = new(Snapshot("other.db", 900) with { ClusterUid = ModelFacts.OtherUid });
+        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [other] };
+
+        EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
+
+        Assert.Equal("infra0", restore.Parameters["FromMember"]);
+        Assert.DoesNotContain("900", restore.DataLoss, StringComparison.Ordinal);
+        Assert.Equal(EtcdClusterState.Ok, ClusterStatus.Of(Healthy with { Snapshots = [other] }).State);
+    }
+
+    [Fact]
+    public void A_snapshot_with_only_the_same_addresses_comes_last_and_needs_an_answer()
+    {
+        SavedSnapshot unknown = new(Snapshot("unknown.db", 900) with { ClusterUid = null, Members = [Member("77")] });
+
+        EtcdAction last = ClusterStatus.Of(ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [unknown] }).NextSteps[1];
+
+        Assert.Equal((EtcdActionCondition.SnapshotIsOfThisCluster, unknown.Identity.Name), (last.Condition, last.Parameters["SourceCluster"]));
+
+        static EtcdSnapshotMember Member(string id) => new(id, "t0") { PeerUrls = ["https://10.0.0.8:2380"] };
+    }
+
+    [Fact]
+    public void A_topology_whose_hosts_have_another_UID_is_not_advised_to_refresh()
+    {
+        ModelHost reused = Up with { Data = Data.Foreign };
+
+        Assert.DoesNotContain(ClusterStatus.Of(ModelFacts.Of(new([reused, reused, reused]))).NextSteps, step => step.Cmdlet.Length > 0);
+    }
+
+    private static StatusFacts Emptied(StatusFacts facts, long revision)
+        => facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
+
+    private static IEnumerable<object> Sources(StatusFacts facts)
+        => ClusterStatus.Of(facts).NextSteps.Select(step => step.Parameters.GetValueOrDefault("SnapshotPath")).OfType<object>();
+
+    private static EtcdSnapshot Snapshot(string path, long revision) => ModelFacts.Snapshot(Healthy.Topology, path, revision);
+
+    private static EtcdBackup Backup(string path, long revision) => new()
+    {
+        Path = path,
+        Cluster = "prod",
+        ClusterUid = ModelFacts.Uid,
+        Time = ModelFacts.Now,
+        Source = "infra0",
+        Snapshot = Snapshot(path, revision),
+    };
+}

@@ -1,0 +1,88 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+public sealed partial class SafetyRulesTests
+{
+    // Each member is its revision, with a "k" if it has the UID key. The record has revision 20.
+    [Theory]
+    [InlineData("20k 20k 20k", false)]
+    [InlineData("19k 19k 19k", true)]
+    [InlineData("1 1 1", true)]
+    [InlineData("900 900 900", true)] // The empty cluster has passed the old revision.
+    [InlineData("20k 30 30", true)]
+    [InlineData("20k 20k 1", false)] // That is the problem of one member.
+    [InlineData("20k 1", false)]
+    public void A_cluster_has_lost_data_if_most_members_are_below_the_record_or_lack_the_key(string members, bool expected)
+        => Assert.Equal(expected, Loss(HistoryOf(new ClusterRecord("c", OwnUid, 20)), members) is not null);
+
+    [Fact]
+    public void A_member_with_the_key_shows_a_loss_without_any_record()
+    {
+        Assert.Contains("infra0", Loss(HistoryOf(), "20k 30 30")!.Evidence, StringComparison.Ordinal);
+        Assert.Null(Loss(HistoryOf(), "30 30 30"));
+    }
+
+    [Fact]
+    public void The_key_of_another_cluster_counts_as_missing() => Assert.NotNull(
+        HistoryOf(new ClusterRecord("c", OwnUid, 20)).LossOf("c", new Dictionary<EtcdMember, UidKey> { [Three.Members[0]] = new(OtherUid, 99) }));
+
+    [Fact]
+    public void A_restored_cluster_that_still_waits_for_its_key_has_not_lost_data()
+    {
+        ClusterHistory history = HistoryOf(new("b", OwnUid, 20), new("c", OwnUid, 0));
+
+        Assert.Null(Loss(history, "900 900 900"));
+        Assert.NotNull(Loss(history, "1 1 1"));
+        Assert.NotNull(Loss(history.With("infra1", [new ClusterRecord("c", OwnUid, 800)]), "900 900 900"));
+    }
+
+    [Fact]
+    public void A_restore_that_could_not_raise_the_revision_ends_the_comparison_with_older_revisions()
+    {
+        ClusterRecord old = new("b", OwnUid, 20), restored = new("c", OwnUid, 5);
+
+        Assert.NotNull(Loss(HistoryOf(old, restored), "6k"));
+        Assert.Null(Loss(HistoryOf(old, restored with { IsRevisionReset = true }), "6k"));
+        Assert.NotNull(Loss(HistoryOf(old, restored with { IsRevisionReset = true }), "4k"));
+    }
+
+    [Theory]
+    [InlineData("c", true)]
+    [InlineData("b", false)]
+    public void A_loss_by_a_restore_by_hand_stays_until_the_next_restore_although_the_revision_has_caught_up(string id, bool expected)
+    {
+        ClusterHistory history = HistoryOf(new ClusterRecord("b", OwnUid, 20))
+            .With([new KnownRevision(8, "the backup", id) { HasUidKey = true, IsAfterDataLoss = true }]);
+
+        Assert.Equal(expected, Loss(history, "900k") is not null);
+    }
+
+    [Fact]
+    public void A_key_that_was_written_after_a_loss_does_not_hide_a_higher_snapshot_without_the_key()
+        => Assert.NotNull(Loss(HistoryOf(new ClusterRecord("c", OwnUid, 6)).With([new KnownRevision(721, "old", "c") { HasUidKey = false }]), "7k"));
+
+    [Theory]
+    [InlineData("30", true)]
+    [InlineData("30k", false)] // The old data directories were put back.
+    public void A_marked_backup_keeps_the_loss_open_while_the_cluster_has_no_key(string member, bool expected) => Assert.Equal(
+        expected, Loss(HistoryOf().With([new KnownRevision(4, "marked", "c") { HasUidKey = false, IsAfterDataLoss = true }]), member) is not null);
+
+    [Fact]
+    public void A_copy_from_after_a_loss_ranks_below_older_copies_and_is_not_the_highest_revision()
+    {
+        KnownRevision early = new(5, "early", "c") { HasUidKey = false }, good = new(20, "good", "c") { HasUidKey = true };
+        KnownRevision keyless = new(90, "keyless", "c") { HasUidKey = false }, marked = new(80, "marked", "c") { IsAfterDataLoss = true };
+        ClusterHistory history = HistoryOf().With([early, good, keyless, marked]);
+
+        Assert.Equal([good, early, keyless, marked], new[] { early, good, keyless, marked }.OrderByDescending(history.RankOf));
+        Assert.Equal(good, history.Highest);
+    }
+
+    private static ClusterHistory HistoryOf(params ClusterRecord[] records) => new ClusterHistory(new(OwnUid)).With("infra0", records);
+
+    private static DataLoss? Loss(ClusterHistory history, string members) => history.LossOf("c", members.Split(' ').Zip(Three.Members)
+        .ToDictionary(m => m.Second, m => new UidKey(m.First.EndsWith('k') ? OwnUid : null, long.Parse(m.First.TrimEnd('k'), provider: null))));
+}

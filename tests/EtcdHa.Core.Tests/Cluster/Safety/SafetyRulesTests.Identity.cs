@@ -1,0 +1,164 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Documents.Pki;
+using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+public sealed partial class SafetyRulesTests
+{
+    private const string OwnUid = "00000000-0000-0000-0000-00000000000a";
+    private const string OtherUid = "00000000-0000-0000-0000-00000000000b";
+
+    private static EtcdTopology Prod => Three with { ClusterUid = OwnUid };
+
+    [Theory]
+    [InlineData(OwnUid, "b", false, "Leftover")] // Restored, with a new CA.
+    [InlineData(OtherUid, "b", true, "Foreign")] // Two clusters share a CA.
+    [InlineData(OtherUid, "c", true, "Foreign")] // Installed again with the same token and CA.
+    [InlineData(OwnUid, "c", false, "Member")]
+    public void The_UID_decides_about_a_host_whatever_its_cluster_ID_and_CA(string uid, string id, bool hasSameCa, string expected)
+    {
+        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(id, uid, 5)] };
+        host = hasSameCa ? host : WithCa(WithLeaf(host, Make.Now.AddHours(1)), OtherCa());
+
+        Assert.Equal(expected, $"{Facts(Prod, host).RoleOf(host)}");
+    }
+
+    [Fact]
+    public void A_host_with_the_same_name_and_CA_but_no_record_is_not_taken_for_a_member()
+    {
+        InspectedHost host = WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1));
+
+        Assert.Equal("HostBelongsToOtherCluster", Refusal(With(WithQuorum(Facts(Prod)), host), UninstallCluster));
+    }
+
+    [Fact]
+    public void A_host_that_missed_a_restore_is_recognized_by_the_records_of_the_other_hosts()
+    {
+        InspectedHost missed = WithCa(WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
+        InspectedHost restored = Host(Prod, 1) with { Records = [new("b", OwnUid, 0), new("c", OwnUid, 9)] };
+
+        Assert.Equal(HostRole.Leftover, Facts(Prod, missed, restored).RoleOf(missed));
+        Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new("b", OtherUid, 1)] }, restored).RoleOf(
+            missed with { Records = [new("b", OtherUid, 1)] }));
+    }
+
+    [Fact]
+    public void A_member_that_missed_the_acceptance_of_a_data_loss_stays_a_member()
+    {
+        InspectedHost missed = Host(Prod, 0) with { Records = [new("c", OtherUid, 9)] };
+
+        Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new("c", OwnUid, 2)] }).RoleOf(missed));
+    }
+
+    [Fact]
+    public void An_old_record_does_not_identify_a_host_that_was_reused_by_hand()
+    {
+        InspectedHost reused = Foreign(0) with { Records = [new("c", OwnUid, 9)] };
+
+        Assert.Equal(HostRole.Foreign, Facts(Prod, reused).RoleOf(reused));
+    }
+
+    [Fact]
+    public void A_later_cluster_with_the_default_token_on_the_same_addresses_is_not_uninstalled()
+    {
+        EtcdTopology retired = Prod with { InitialClusterToken = null };
+        InspectedHost[] later = [.. retired.Members.Select((_, i) => WithCa(WithLeaf(Host(retired, i), Make.Now.AddHours(1)), OtherCa()))];
+
+        Assert.Equal("HostBelongsToOtherCluster", Refusal(Facts(retired, later), UninstallCluster));
+    }
+
+    [Theory]
+    [InlineData(OwnUid, "Empty")]
+    [InlineData(OtherUid, "Foreign")]
+    public void A_wiped_host_with_the_same_CA_and_another_token_is_judged_by_its_records(string uid, string expected)
+    {
+        InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1)) with
+        {
+            Records = [new("b", uid, 9)],
+        };
+
+        Assert.Equal(expected, $"{Facts(Prod, wiped).RoleOf(wiped)}");
+    }
+
+    [Fact]
+    public void A_topology_without_a_UID_gets_the_one_that_is_recorded_for_its_cluster_ID()
+    {
+        InspectedHost host = Host(Three, 0) with { Records = [new("a", OtherUid, 1), new("c", OwnUid, 9)] };
+
+        Assert.Equal(OwnUid, Facts(Three, host).Identity.Uid);
+        Assert.Equal(["c"], Facts(Three, host).Identity.ClusterIds);
+    }
+
+    [Theory]
+    [InlineData(OwnUid, null, "Ours")]
+    [InlineData(OtherUid, "first-build", "Foreign")]
+    [InlineData(null, "first-build", "Ours")]
+    [InlineData(null, "other", "Unknown")]
+    public void A_snapshot_with_the_same_addresses_is_judged_by_its_UID_or_its_member_IDs(string? uid, string? token, string expected)
+        => Assert.Equal(expected, $"{ClusterIdentity.Of(Prod).Owns(ClusterIdentity.Of(SnapshotOf(token) with { ClusterUid = uid }, null))}");
+
+    [Fact]
+    public void The_description_of_a_backup_cannot_claim_the_snapshot_of_another_cluster()
+    {
+        EtcdSnapshot other = SnapshotOf("other") with { ClusterUid = OtherUid };
+        EtcdBackup backup = new() { Path = "", Cluster = "", ClusterId = "c", ClusterUid = OwnUid, Time = default, Source = "", Snapshot = other };
+
+        Assert.Equal(Ownership.Unknown, Facts(Prod).Identity.Owns(ClusterIdentity.Of(backup)));
+    }
+
+    [Fact]
+    public void The_IDs_of_the_default_token_do_not_identify_a_snapshot()
+    {
+        EtcdTopology plain = Prod with { InitialClusterToken = null, ClusterId = null };
+        plain = plain with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plain)) };
+        ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf(token: null), null);
+        InspectedHost host = Edit(Host(plain, 0), e => e with { DataIds = new(EtcdIds.MemberId(plain, plain.Members[0]), EtcdIds.ClusterId(plain)) });
+
+        Assert.Equal((Ownership.Unknown, plain.ClusterId), (Facts(plain, host).Identity.Owns(snapshot), snapshot.Name));
+    }
+
+    [Fact]
+    public void A_snapshot_without_a_UID_from_before_a_restore_is_recognized_by_the_record_of_its_cluster_ID()
+    {
+        ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf("earlier"), null);
+
+        Assert.Equal(Ownership.Ours, Facts(Prod, Host(Prod, 0) with { Records = [new(snapshot.Name, OwnUid, 0)] }).Identity.Owns(snapshot));
+    }
+
+    [Fact]
+    public void A_snapshot_without_a_UID_is_recognized_by_a_member_that_joined_later()
+    {
+        EtcdSnapshot snapshot = SnapshotOf(token: null);
+        snapshot = snapshot with { Members = [.. snapshot.Members, new("1", "infra0") { PeerUrls = ["https://10.0.0.9:2380"] }] };
+
+        Assert.Equal(Ownership.Ours, Facts(Prod).Identity.Owns(ClusterIdentity.Of(snapshot, null)));
+    }
+
+    [Fact]
+    public void The_history_has_only_the_records_and_scheduled_backups_of_the_own_cluster()
+    {
+        ScheduledBackup own = new("own.db", "c", default, 30) { Uid = OwnUid }, other = new("other.db", "c", default, 90) { Uid = OtherUid };
+        ClusterFacts facts = Facts(Prod, Host(Prod, 0) with { Records = [new("c", OwnUid, 20), new("b", OtherUid, 80)], Backups = [own, other] });
+
+        Assert.Equal((30, "a scheduled backup on infra0"), (facts.History.Highest!.Revision, facts.History.Highest.Source));
+        Assert.Equal(40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 40) } }).History.Highest!.Revision);
+    }
+
+    private static EtcdSnapshot SnapshotOf(string? token) => new()
+    {
+        Path = "snapshot.db",
+        Length = 1,
+        Sha256 = "",
+        Members =
+        [
+            .. Three.Members.Select(m => new EtcdSnapshotMember(EtcdIds.Hex(EtcdIds.MemberId([m.PeerUrl(Three)], token)), m.Name)
+            {
+                PeerUrls = [m.PeerUrl(Three)],
+            }),
+        ],
+    };
+}
