@@ -10,7 +10,7 @@ internal sealed class Advice(Workstation workstation)
         .FirstOrDefault(command => command.Length > 0);
 
     /// <summary>Whether Get-EtcdCluster reports Ok.</summary>
-    public bool IsOk() => Query("(Get-EtcdCluster ./etcd.yaml -Timeout 4).State") is ["Ok"];
+    public bool IsOk() => Query($"(Get-EtcdCluster ./etcd.yaml -Timeout 4 -BackupPath '{workstation.Backups}').State") is ["Ok"];
 
     /// <summary>The actions of all findings of Get-EtcdCluster, in order. A finding without actions has one entry without a command.</summary>
     public IReadOnlyList<AdvisedAction> Actions() =>
@@ -46,12 +46,14 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
 
     /// <summary>Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.</summary>
     /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
-    public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited)
+    public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited, BackupRules backups)
     {
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         return Condition switch
         {
-            "None" or "MaintenanceIsFinished" or "SnapshotIsOfThisCluster" => true,
+            "None" or "MaintenanceIsFinished" => true,
+            "SnapshotIsOfThisCluster" => backups.IsOwn(Command.Split("-SnapshotPath '")[1].Split('\'')[0]),
+            "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
             "HostIsGone" => hosts.Contains(gone),
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,

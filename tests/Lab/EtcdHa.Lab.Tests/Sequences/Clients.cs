@@ -34,7 +34,7 @@ internal sealed class Clients : IDisposable
     }
 
     /// <summary>Describes the first write that got a lower revision than a write that was acknowledged before it started.</summary>
-    public string? RevisionDecrease { get; private set; }
+    public string? RevisionDecrease { get; set; }
 
     /// <summary>The sets of hosts whose client port was closed or unreachable at the same moment.</summary>
     public ConcurrentQueue<LabHost[]> Outages { get; } = [];

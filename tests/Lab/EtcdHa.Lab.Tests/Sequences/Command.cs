@@ -24,12 +24,21 @@ internal sealed record Call(
 
     public Member[] Unreachable => [.. Topology.Members.Where(member => !Before[member.Host].IsReachable)];
 
-    public string RestoreOptions => "-ClusterName \"$(T)\""
+    /// <summary>The topology file of the latest drill; null if there was none.</summary>
+    public string? Drill { get; init; }
+
+    /// <summary>The highest revision in the cluster's backups on the workstation after the command.</summary>
+    public Func<long> BestBackup { get; init; } = () => 0;
+
+    /// <summary>The topology file after the command.</summary>
+    public Func<TopologyFile> Current { get; init; } = () => Topology;
+
+    public string RestoreOptions => "-ClusterName prod"
         + (Unreachable.Length == 0 ? "" : $" -LostMember {string.Join(", ", Unreachable.Select(member => member.Name))}");
 
-    /// <summary>Whether the topology that was saved with the snapshot has the current members.</summary>
-    public bool IsBackupCurrent => Path.ChangeExtension(Snapshot, "cluster/topology.yaml") is var saved && File.Exists(saved)
-        && TopologyFile.Read(saved).Members.SequenceEqual(Topology.Members);
+    /// <summary>The members in the topology that was saved with the snapshot.</summary>
+    public IReadOnlyList<Member> SavedMembers
+        => Path.ChangeExtension(Snapshot, "cluster/topology.yaml") is var saved && File.Exists(saved) ? TopologyFile.Read(saved).Members : [];
 
     public bool AllTargets(Observation after, Func<HostFacts, bool> holds) => Targets.All(member => holds(after[member.Host]));
 

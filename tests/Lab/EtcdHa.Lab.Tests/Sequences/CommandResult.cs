@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>The lines of all streams of a command. An error is a line of the form <c>ERROR Refused HostLocked message</c>.</summary>
-internal sealed record CommandResult(IReadOnlyList<string> Lines, bool IsKilled)
+internal sealed partial record CommandResult(IReadOnlyList<string> Lines, bool IsKilled)
 {
     public const string ErrorPrefix = "ERROR ";
 
@@ -15,10 +17,17 @@ internal sealed record CommandResult(IReadOnlyList<string> Lines, bool IsKilled)
     /// <summary>Whether the command reported that it changed nothing because of an error.</summary>
     public bool IsRefused => !IsKilled && Errors.Any() && Errors.All(words => words[1] == "Refused");
 
+    /// <summary>The first command that the error recommends without a condition or a placeholder; null if there is none.</summary>
+    public string? RecommendedCommand => IsKilled || !Errors.Any() ? null
+        : Recommendation().Match(Errors.First()[3]) is { Success: true } match ? match.Groups["command"].Value : null;
+
     private IEnumerable<string[]> Errors
         => Lines.Where(line => line.StartsWith(ErrorPrefix, StringComparison.Ordinal)).Select(line => line.Split(' ', 4));
 
     public override string ToString() => IsKilled ? $"killed in {Lines.Last(line => line.StartsWith('[')).Split(':')[0]}"
         : Errors.Any() ? $"{(IsRefused ? "refused" : "failed")} {string.Join(',', ErrorIds)}"
         : IsSuccess ? "ok" : "skipped";
+
+    [GeneratedRegex(@"(?<!\n {6})(?<command>\$topology = [^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?<command>[^<\n]+)(\n|$)", RegexOptions.None, 1000)]
+    private static partial Regex Recommendation();
 }

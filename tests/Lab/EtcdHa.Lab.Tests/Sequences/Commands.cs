@@ -72,10 +72,17 @@ internal static class Commands
             (c, after) => c.AllMembers(after, host => host.Status?.Version == NewVersion)),
         new("undo-upgrade", 1, 3, _ => "T | Update-EtcdCluster -Undo", (c, after) => c.AllMembers(after, host => host.Data is not null)),
 
-        new("backup", 2, 1, c => $"T | Backup-EtcdCluster '{c.Backups}'", NothingToObserve),
+        new("backup", 2, 1, c => $"T | Backup-EtcdCluster '{c.Backups}'", (c, _) => !c.Before.HasQuorum || c.Before.IsEmptied
+            || c.Before.Serving.Min(host => host.Data!.Revision) <= c.BestBackup()),
+        new("backup-member", 1, 1, c => $"T | Backup-EtcdCluster '{c.Backups}' -Member {c.Member.Name}", NothingToObserve),
+        new("download", 1, 1, c => $"T | Copy-EtcdBackup '{c.Backups}'", NothingToObserve),
+        new("prune", 1, 1, c => $"Remove-EtcdBackup '{c.Backups}' -KeepLast 1; 'pruned'", NothingToObserve),
         new("boot-snapshot", 1, 2, c => $"Test-EtcdSnapshot '{c.Snapshot}' -Topology (T) -Boot -Member {c.Member.Name}", NothingToObserve),
-        new("schedule", 2, 2, _ => "T | Register-EtcdBackupSchedule -Interval 24h",
+        new("schedule", 2, 2,
+            _ => "T | Register-EtcdBackupSchedule -Interval 24h -KeepLast 1 -CopyCommand 'cp -R \"$BACKUP_DIR/.\" /var/tmp/offsite'",
             (c, after) => c.AllMembers(after, host => host.HasBackupTimer)),
+        new("encrypt-copies", 1, 2, _ => $"T | Register-EtcdBackupSchedule -EncryptionCertificatePath {Workstation.BackupCertificate}",
+            (c, after) => c.AllMembers(after, host => host.EncryptsCopies)),
         new("unschedule", 1, 2, _ => "T | Unregister-EtcdBackupSchedule", (c, after) => c.AllMembers(after, host => !host.HasBackupTimer)),
         new("restore-member", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} {c.RestoreOptions}", IsRestored),
         new("restore-snapshot", 1, 9, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' {c.RestoreOptions}",
@@ -83,30 +90,34 @@ internal static class Commands
         new("rollback", 2, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Rollback {c.RestoreOptions}",
             IsRestoredFromSnapshot),
 
-        // The test's hosts always return, so the operator must not declare a majority of them lost.
-        new("restore-single", 1, 10,
-            c => c.Unreachable.Length > c.Topology.Members.Count / 2 ? null
-                : $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
+        new("rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Backups}' -Rollback {c.RestoreOptions}", IsRestored),
+        new("restore-single", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
             (c, after) => IsHealthyVoter(after, c.Member.Name) && after.MemberList.Count == 1),
+        new("restore-new-hosts", 1, 10,
+            c => c.Topology.Members.Where(m => m != c.Member && c.Before[m.Host] is { IsReachable: true, HasData: false }).Take(c.FreeHosts.Count)
+                .Select(m => $"{m.Name}={NewHost}").ToArray() is { Length: > 0 } moved
+                ? $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -Address {string.Join(", ", moved)} {c.RestoreOptions}" : null,
+            IsRestored),
 
-        // The command gets only the backup and the CA key. It cannot know about members that were added after the backup.
+        // The command gets only the backup and the CA key. It finds the cluster only through a host that is still in that backup.
         new("rebuild", 1, 12,
-            c => !c.IsBackupCurrent ? null
+            c => !c.SavedMembers.Any(m => c.Topology.Members.Any(now => now.Host == m.Host) && c.Before[m.Host].IsReachable) ? null
                 : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Destination {Workstation.Rebuilt} "
                     + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {c.RestoreOptions}",
-            IsRestoredFromSnapshot),
+            (c, after) => IsRestoredFromSnapshot(c with { Topology = c.Current() }, after)),
         new("drill", 2, 12,
-            c => c.FreeHosts is not [var free, ..] || free == ControlPlane || !c.IsBackupCurrent ? null
-                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -ClusterName \"$(T)\" -CopyName drill -Destination ../drill{c.Number} "
-                    + $"-Address {c.Member.Name}={NewHost}",
+            c => c.FreeHosts is not [var free, ..] || free == ControlPlane || c.SavedMembers.Count == 0 ? null
+                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{c.Number} "
+                    + $"-Address {(c.SavedMembers.FirstOrDefault(m => m.Name == c.Member.Name) ?? c.SavedMembers[0]).Name}={NewHost}",
             (c, after) => c.Before.Serving.All(old => after.Serving.All(host => host.Data!.ClusterId == old.Data!.ClusterId))),
-
+        new("end-drill", 1, 2, c => c.Drill is null ? null : $"Uninstall-EtcdCluster '{c.Drill}'", NothingToObserve),
         new("client-files", 1, 2,
             c => c.Before[ControlPlane].IsReachable
                 ? $"T | Copy-EtcdClientFiles ubuntu@{ControlPlane.Address} -CertificatesDirectory {ControlPlaneDirectory}" : null,
             (_, after) => after[ControlPlane].HasClientFiles),
         new("external-config", 1, 2, _ => "T | Update-EtcdExternalConfig", NothingToObserve),
-        new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh", NothingToObserve),
+        new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh", (c, after) => !c.Before.HasQuorum
+            || after.MemberList.Where(m => m.Name.Length > 0).All(m => c.Current().Members.Contains(new(m.Name, m.Host)))),
     ];
 
     public static Command? Find(string name) => All.FirstOrDefault(command => command.Name == name);

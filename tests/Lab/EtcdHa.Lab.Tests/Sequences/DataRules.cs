@@ -2,7 +2,10 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>Rule a: no acknowledged write is lost. Rule b: revisions never decrease, and all members serve the same data.</summary>
+/// <summary>
+/// Rule a: no acknowledged write is lost. Rule b: revisions never decrease, and all members serve the same data. docs/guarantees.md lists
+/// every exception in this class.
+/// </summary>
 internal sealed class DataRules(Clients clients)
 {
     // For each host, a revision up to which its data is known to contain all writes.
@@ -10,21 +13,37 @@ internal sealed class DataRules(Clients clients)
     private readonly HashSet<Write> _destroyed = [];
     private readonly HashSet<Write> _givenUpByRestore = [];
 
+    // The cluster that may have started empty, and the number of writes before that; null if there is none.
+    private (ulong ClusterId, int Writes)? _emptied;
+
+    /// <summary>Whether faults may have started an empty cluster that has not been restored yet.</summary>
+    public bool MayBeEmptied => _emptied is not null;
+
     public long RevisionHeldBy(LabHost host) => _held.GetValueOrDefault(host);
 
-    /// <summary>A fault has destroyed copies of the data. etcd may now lose the writes that some remaining voter does not have.</summary>
-    public void CopiesDestroyed(IReadOnlyList<LabHost> hosts, Observation before)
+    public void EmptyBootstrapIsPossible(Observation before)
+        => _emptied ??= (before.Acknowledged[^1].ClusterId, before.Acknowledged.Count);
+
+    /// <summary>A fault has destroyed copies of the data. A member that keeps its manifest may rejoin, although it has forgotten its log.</summary>
+    public void CopiesDestroyed(IReadOnlyList<LabHost> hosts, bool mayRejoin, Observation before)
     {
-        if (hosts.Intersect(before.Voters).Any())
+        LabHost[] remaining = [.. before.Voters.Except(hosts).Where(host => before[host].HasData)];
+        bool hasLostMajority = remaining.Length <= before.Voters.Length / 2;
+        bool mayElectStaleMember = mayRejoin && remaining.Any(host => before[host].Data is null);
+        if (hosts.Intersect(before.Voters).Any() && (hasLostMajority || mayElectStaleMember))
         {
-            long safe = before.Voters.Except(hosts).Select(RevisionHeldBy).Where(revision => revision > 0).DefaultIfEmpty().Min();
-            _destroyed.UnionWith(clients.Acknowledged.Where(write => write.Revision > safe));
+            // Without any remaining member, the next restore decides what is lost.
+            long safe = remaining.Select(RevisionHeldBy).Where(revision => revision > 0).DefaultIfEmpty(long.MaxValue).Min();
+            _destroyed.UnionWith(mayRejoin ? clients.Acknowledged.Where(write => write.Revision > safe) : []);
         }
 
-        hosts.ToList().ForEach(host => _held.Remove(host));
+        foreach (LabHost host in hosts)
+        {
+            _held.Remove(host);
+        }
     }
 
-    /// <summary>A restore announces that it loses the old cluster's writes after the revision of its source.</summary>
+    /// <summary>A restore may lose the old cluster's writes after a revision.</summary>
     public void RestoreStarted(long revision, Observation before)
     {
         HashSet<ulong> oldClusters = [.. before.Acknowledged.Select(write => write.ClusterId)];
@@ -33,20 +52,32 @@ internal sealed class DataRules(Clients clients)
 
     public void Check(Observation now)
     {
-        Write? newest = now.Acknowledged.MaxBy(write => write.Revision);
-        foreach (HostFacts host in now.Serving)
+        if (_emptied is var (clusterId, writes))
+        {
+            _destroyed.UnionWith(clients.Acknowledged.Skip(writes).Where(write => write.ClusterId == clusterId));
+            clients.RevisionDecrease = null;
+        }
+
+        // While an empty cluster may run under the same ID, its members and the members with the old data can both answer.
+        HostFacts[] serving = [.. now.Serving.Where(host => host.Data!.ClusterId != _emptied?.ClusterId || !now.IsEmptied)];
+        Write? newest = now.Acknowledged.Where(write => !_destroyed.Contains(write)).MaxBy(write => write.Revision);
+        foreach (HostFacts host in serving)
         {
             ServedData data = host.Data!;
             Write[] lost = [.. now.Acknowledged.Where(write => data.Keys.GetValueOrDefault(write.Key) != write.Revision && IsRequired(write, data))];
             ViolationException.ThrowIf(lost.Length > 0, "a", $"{host.Host} lacks {lost.Length} acknowledged writes, first {lost.FirstOrDefault()}");
             ViolationException.ThrowIf(data.Revision < newest?.Revision, "b", $"{host.Host} serves revision {data.Revision} after {newest}");
-            HostFacts first = now.Serving.First();
-            ViolationException.ThrowIf(!AreEqual(first.Data!, data), "b", $"{first.Host} and {host.Host} serve different data");
+            ViolationException.ThrowIf(!AreEqual(serving[0].Data!, data), "b", $"{serving[0].Host} and {host.Host} serve different data");
             _held[host.Host] = newest?.Revision ?? 0;
         }
 
         ViolationException.ThrowIf(clients.RevisionDecrease is not null, "b", $"the revision decreased: {clients.RevisionDecrease}");
-        now.Hosts.Values.Where(host => !host.HasData).ToList().ForEach(host => _held.Remove(host.Host));
+        foreach (HostFacts host in now.Hosts.Values.Where(host => !host.HasData || now.IsEmpty(host)))
+        {
+            _held.Remove(host.Host);
+        }
+
+        _emptied = !now.IsEmptied && now.Voters.All(host => now[host].Data is not null) ? null : _emptied;
     }
 
     // The clients keep writing, so two members are compared up to the lower of their revisions.

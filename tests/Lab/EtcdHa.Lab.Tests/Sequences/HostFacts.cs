@@ -24,6 +24,13 @@ internal sealed record HostFacts(LabHost Host)
 
     public bool HasBackupTimer => Value("timer").Length > 0;
 
+    public bool CopiesBackups => Value("copies").Length > 0;
+
+    public bool EncryptsCopies => Value("encrypts").Length > 0;
+
+    /// <summary>The file names of the scheduled backups.</summary>
+    public string[] Backups => Value("backups").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
     public bool HasKubeletDropIn => Value("drop-in").Length > 0;
 
     public bool HasClientFiles => Value("client").Length > 0;
@@ -51,6 +58,9 @@ internal sealed record HostFacts(LabHost Host)
             echo free-blocks $(stat -f -c %a /var/lib/etcd)
             echo ca-key $(grep -rlF -D skip {{string.Concat(caKeyLines.Select(line => $"-e '{line}' "))}} \
                 /etc/kubernetes* /home /root /srv /tmp /var/tmp /var/lib/etcdha /run/etcdha)
+            echo backups $(ls /var/lib/etcdha/backups | grep '\.db$')
+            echo copies $(grep -l '^copy_command=' /var/lib/etcdha/backup.sh)
+            echo encrypts $(grep -l "^certificate='-" /var/lib/etcdha/backup.sh)
             exists() { [ ! -e "$2" ] || echo "$1 $2"; }
             exists wal /var/lib/etcd/member/wal/*.wal
             exists timer /etc/systemd/system/etcdha-backup.timer

@@ -4,7 +4,7 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>Injects faults, and remembers those that last until <see cref="End"/>.</summary>
-internal sealed class InjectedFaults(string root, string staging) : IDisposable
+internal sealed class InjectedFaults(string root, string staging, string backups) : IDisposable
 {
     public static readonly IReadOnlyList<string> Names =
         ["cut", "isolate", "split", "wipe", "reinstall", "reinstall-system", "fill-disk", "expire", "reuse", "reuse-old-host"];
@@ -13,6 +13,10 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
     private readonly HashSet<LabHost> _unreachable = [];
     private readonly HashSet<LabHost> _split = [];
     private readonly HashSet<LabHost> _full = [];
+    private readonly HashSet<LabHost> _gone = [];
+
+    /// <summary>Called for each host that has lost its system disk, and with it its scheduled backups.</summary>
+    public Action<LabHost> Reinstalled { get; set; } = _ => { };
 
     public SecondCluster? SecondCluster { get; private set; }
 
@@ -40,7 +44,7 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
             "isolate" => Isolate,
             "split" => Split,
             "reinstall" => Reinstall,
-            "reinstall-system" => host => MemberData.LoseSystemDisk(host),
+            "reinstall-system" => ReinstallSystem,
             "fill-disk" => FillDisk,
             "expire" => Expire,
             "reuse" or "reuse-old-host" => Reuse,
@@ -52,16 +56,28 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
     {
         RemoveDataDisk(host);
         host.Root("/usr/lib/etcdha-lab/reset");
+        Reinstalled(host);
     }
+
+    /// <summary>The operator has declared the hosts lost. They return without their data.</summary>
+    public void DestroyOnReturn(IEnumerable<LabHost> hosts) => _gone.UnionWith(hosts);
 
     /// <summary>Powers on the hosts, heals the network and frees the disks. Lost data and expired certificates stay as they are.</summary>
     public void End()
     {
+        IDisposable[] fences = [.. _gone.Select(host => Firewall.DropBetweenHosts($"ip saddr {host.Address}"))];
         while (_undo.TryPop(out IDisposable? fault))
         {
             fault.Dispose();
         }
 
+        foreach ((LabHost host, IDisposable fence) in _gone.Zip(fences))
+        {
+            Reinstall(host);
+            fence.Dispose();
+        }
+
+        _gone.Clear();
         _full.ToList().ForEach(DataDisk.Free);
         _unreachable.Clear();
         _split.Clear();
@@ -72,6 +88,12 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
     {
         End();
         Parallel.ForEach(LabEnvironment.AllHosts(), DataDisk.Remove);
+    }
+
+    private void ReinstallSystem(LabHost host)
+    {
+        MemberData.LoseSystemDisk(host);
+        Reinstalled(host);
     }
 
     private void Cut(LabHost host)
@@ -114,7 +136,7 @@ internal sealed class InjectedFaults(string root, string staging) : IDisposable
     private void Reuse(LabHost host)
     {
         Reinstall(host);
-        SecondCluster = new(root + "/second", host);
+        SecondCluster = new(root + "/second", host, backups);
     }
 
     // A certificate expires both on the host and in the staging folder. During a CA rotation, the staged CA may not be its issuer.

@@ -13,15 +13,21 @@ internal sealed record Observation(
 
     public bool HasQuorum => Serving.Any();
 
+    /// <summary>Whether a member serves a cluster that started empty. The first write is in every backup, so no restore loses it.</summary>
+    public bool IsEmptied => Serving.Any(IsEmpty);
+
     public LabHost[] Voters => [.. MemberList.Where(member => !member.IsLearner).Select(member => member.Host)];
 
     public HostFacts this[LabHost host] => Hosts.GetValueOrDefault(host) ?? new(host);
+
+    public bool IsEmpty(HostFacts host) => Acknowledged.Count > 0 && host.Data?.Keys.ContainsKey(Acknowledged[0].Key) == false;
 
     public ListedMember? Listed(LabHost host) => MemberList.FirstOrDefault(member => member.Host == host);
 
     /// <summary>The first reason why the cluster is not healthy; null if it is healthy.</summary>
     public string? Problem(TopologyFile topology) =>
         !HasQuorum ? "no member answers a linearizable read"
+        : IsEmptied ? "the cluster has started empty"
         : !MemberList.Select(m => new Member(m.Name, m.Host)).ToHashSet().SetEquals(topology.Members)
             ? "etcd's member list differs from the topology"
         : MemberList.Select(member => member.IsLearner ? $"{member.Name} is a learner"

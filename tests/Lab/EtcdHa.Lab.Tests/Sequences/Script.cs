@@ -6,11 +6,17 @@ namespace EtcdHa.Lab.Tests.Sequences;
 /// <c>cluster 3 3.5.30 no-ca-key; wipe 1,2; advice kill=4.0; recover</c>.</summary>
 internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IReadOnlyList<Step> Steps)
 {
+    /// <summary>Whether the guide's single steps build the cluster. They leave initial-cluster-state=new.</summary>
+    public bool FollowsGuide { get; init; }
+
     public static Script Parse(string text)
     {
         string[] lines = text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return lines[0].Split(' ') is ["cluster", string size, string version, ("ca-key" or "no-ca-key") and string key]
+        return lines[0].Split(' ') is ["cluster", string size, string version, ("ca-key" or "no-ca-key") and string key, .. ([] or ["guide"]) and var rest]
             ? new(int.Parse(size, CultureInfo.InvariantCulture), version, key == "ca-key", [.. lines.Skip(1).Select(Step.Parse)])
+            {
+                FollowsGuide = rest.Length > 0,
+            }
             : throw new FormatException($"A script starts with a line such as 'cluster 3 3.5.30 ca-key', not with '{lines[0]}'.");
     }
 
@@ -35,6 +41,6 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
         }
     }
 
-    public override string ToString()
-        => string.Join("; ", [$"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}", .. Steps.Select(s => s.ToString())]);
+    public override string ToString() => string.Join(
+        "; ", [$"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}{(FollowsGuide ? " guide" : "")}", .. Steps.Select(s => s.ToString())]);
 }

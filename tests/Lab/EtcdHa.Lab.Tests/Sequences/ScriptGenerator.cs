@@ -12,8 +12,12 @@ internal static class ScriptGenerator
         from size in Weighted((8, 3), (1, 5), (1, 1))
         from version in Gen.Elements(Commands.OldVersion, Commands.NewVersion)
         from hasCaKeyHost in Gen.Elements(true, false)
+        from followsGuide in Gen.Elements(true, false)
         from episodes in Episode(size).ListOf(steps)
-        select new Script(size, version, hasCaKeyHost, [.. episodes.SelectMany(e => e).Take(steps - 1), new(Step.Recover)]);
+        select new Script(size, version, hasCaKeyHost, [.. episodes.SelectMany(e => e).Take(steps - 1), new(Step.Recover)])
+        {
+            FollowsGuide = followsGuide,
+        };
 
     private static Gen<Step[]> Episode(int size) =>
         from order in Gen.Shuffle(Enumerable.Range(0, size).ToArray())
@@ -24,7 +28,11 @@ internal static class ScriptGenerator
             (4, MinorityFails(order[..minority], order)),
             (2, HostIsReplaced(order[..1], order)),
             (3, MajorityFails(order[..majority], order)),
-            (3, RestoreIsKilled(order[..majority], order[^1..])))
+            (3, RestoreIsKilled(order[..majority], order[^1..])),
+            (2, DataIsLostWhileBackupsRun(order, order[..majority])),
+            (2, CutOffMemberIsBackedUp(order[..1], order)),
+            (2, DrillHostIsReused(order[..1], order)),
+            (1, EncryptionMeetsStaleFiles()))
         select episode;
 
     private static Gen<Step[]> MinorityFails(int[] victims, int[] order) => Concat(
@@ -57,7 +65,7 @@ internal static class ScriptGenerator
             OneOrTwo(Operate(Gen.Frequency(
                 (4, On(victims, (6, "install"), (1, "static-pod"), (1, "start"), (1, "repair"))),
                 (4, On(order[^1..], (3, "restore-member"), (3, Step.Advice), (1, "restore-snapshot"), (1, "restart"),
-                    (1, "restore-single"), (1, "rebuild"))),
+                    (1, "restore-single"), (1, "rebuild"), (3, "restore-new-hosts"))),
                 (1, AnyCommand(order))))),
             Sometimes(85, One(Gen.Constant(new Step(Step.Recover)))))
         select episode;
@@ -69,6 +77,36 @@ internal static class ScriptGenerator
             .SelectMany(KillOf, (step, kill) => step with { Kill = kill })),
         Sometimes(30, Operate(Gen.Frequency((1, Gen.Constant(new Step(Step.Again))), (1, On(victims, (1, "install"), (1, "start")))))),
         One(Gen.Constant(new Step(Step.Recover))));
+
+    // With initial-cluster-state=new, the wiped members start an empty cluster, and the backups go on.
+    private static Gen<Step[]> DataIsLostWhileBackupsRun(int[] order, int[] majority) => Concat(
+        Steps("schedule"),
+        Gen.Frequency((2, One(On(order, (1, "wipe")))), (1, Concat(One(On(order[^1..], (1, "cut"), (1, "stop"))), One(On(majority, (1, "wipe")))))),
+        OneOrTwo(One(On([], (3, Step.Timer), (1, "backup"), (1, "download")))),
+        Sometimes(50, Steps("prune")),
+        Steps(Step.Recover));
+
+    private static Gen<Step[]> CutOffMemberIsBackedUp(int[] victim, int[] order) => Concat(
+        One(On(victim, (1, "split"))),
+        Steps("backup"),
+        One(On(victim, (1, "backup-member"))),
+        Gen.Frequency((2, Steps("prune")), (1, Steps("rollback-to-best"))),
+        Sometimes(40, One(On(order, (1, "reinstall")))),
+        Steps(Step.Recover));
+
+    // The drill's backup has a raised revision, and its files name the host and the member that the cluster then gets.
+    private static Gen<Step[]> DrillHostIsReused(int[] victim, int[] order) => Concat(
+        One(On(victim, (1, "drill"))),
+        One(On(victim, (2, "cut"), (1, "reinstall"))),
+        One(On(victim, (1, "replace"))),
+        Gen.Frequency((1, Steps("end-drill", Step.Follow, Step.Again)), (1, One(On(order, (1, "reinstall"))))),
+        Steps(Step.Recover));
+
+    private static Gen<Step[]> EncryptionMeetsStaleFiles() => Concat(
+        Steps("schedule", "encrypt-copies"),
+        One(On([], (2, "schedule"), (1, "install")).Select(step => step with { Stale = 1 })));
+
+    private static Gen<Step[]> Steps(params string[] names) => Gen.Constant(names.Select(name => new Step(name)).ToArray());
 
     private static Gen<Step> AnyCommand(int[] order) =>
         from name in Weighted([.. Commands.All.Select(command => (command.Weight, command.Name))])
@@ -82,7 +120,8 @@ internal static class ScriptGenerator
         from point in KillOf(step)
         from kill in Weighted<KillPoint?>((7, null), (3, point))
         from again in Sometimes(kill is null ? 0 : 35, One(Gen.Constant(new Step(Step.Again))))
-        select InjectedFaults.Names.Contains(step.Name) ? [step] : (Step[])[step with { Stale = stale, Kill = kill }, .. again];
+        from follow in Sometimes(kill is null && stale > 0 ? 40 : 0, Steps(Step.Follow))
+        select InjectedFaults.Names.Contains(step.Name) ? [step] : (Step[])[step with { Stale = stale, Kill = kill }, .. again, .. follow];
 
     private static Gen<KillPoint> KillOf(Step step) =>
         from phase in Gen.Choose(1, Commands.Find(step.Name)?.Phases ?? 8)

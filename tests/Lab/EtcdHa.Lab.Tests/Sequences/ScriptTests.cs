@@ -21,7 +21,7 @@ public sealed partial class ScriptTests
     [Fact]
     public void The_generator_uses_every_step_and_no_other()
     {
-        string[] all = [.. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again, Step.EndFaults, Step.Recover];
+        string[] all = [.. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again, Step.Follow, Step.Timer, Step.EndFaults, Step.Recover];
 
         Assert.Equal(all.Order(), Generate(1, steps: 5000).Steps.Select(step => step.Name).Distinct().Order());
     }

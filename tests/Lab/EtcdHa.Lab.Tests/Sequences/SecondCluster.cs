@@ -2,14 +2,17 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>Another team's cluster of one member, on a host that the first cluster has used. It has its own CA and staging folder.</summary>
+/// <summary>Another team's cluster of one member, on a host that the first cluster has used. It has its own CA and staging folder,
+/// but the same name and backup folder.</summary>
 internal sealed class SecondCluster
 {
     private readonly string _state;
 
-    public SecondCluster(string path, LabHost host)
+    public SecondCluster(string path, LabHost host, string backups)
     {
-        OperatorFolder.Build(path, $"{host.Name}={host.Address}").Dispose();
+        using var folder = OperatorFolder.Create(path, $"{host.Name}={host.Address}");
+        File.AppendAllText(folder.TopologyFile, "name: prod\n");
+        folder.Succeed($"T | Install-EtcdCluster -SkipHostCheck; T | Backup-EtcdCluster '{backups}'");
         Host = host;
         _state = State();
     }

@@ -16,21 +16,28 @@ internal sealed partial class SequenceRun : IDisposable
     private readonly Clients _clients;
     private readonly Observer _observer;
     private readonly DataRules _data;
+    private readonly BackupRules _backups;
+    private readonly bool _followsGuide;
     private readonly CaKeyRule _caKey;
     private readonly BootstrapHazard _hazard;
     private readonly Advice _advice;
     private readonly HashSet<LabHost> _usedHosts = [];
     private readonly List<string> _transcript = [];
     private string? _previousCommand;
+    private string? _recommended;
+    private string? _drill;
     private Func<Observation, bool>? _isDone;
 
     public SequenceRun(string root, Script script)
     {
         _workstation = new(root, script);
-        _faults = new(root, _workstation.Folder.Staging);
+        _faults = new(root, _workstation.Folder.Staging, _workstation.Backups);
         _clients = new(_workstation.Folder.Staging);
         _observer = new(root, _clients, _faults, _workstation.CaKeyLines);
         _data = new(_clients);
+        _backups = new(_workstation.Backups, _clients);
+        _faults.Reinstalled = _backups.HostWasReinstalled;
+        _followsGuide = script.FollowsGuide;
         _caKey = new(script.HasCaKeyHost);
         _hazard = new(script.Size, _faults);
         _advice = new(_workstation);
@@ -43,7 +50,9 @@ internal sealed partial class SequenceRun : IDisposable
 
     public void Build()
     {
-        _workstation.Folder.Succeed("T | Install-EtcdCluster -SkipHostCheck");
+        _workstation.Folder.Succeed(!_followsGuide ? "T | Install-EtcdCluster -SkipHostCheck"
+            : "T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles | Install-EtcdStaticPod "
+                + "| Test-EtcdClusterHealth -Wait");
         _workstation.SaveVersion();
         ObserveUntil(PatienceSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
         _workstation.Folder.Succeed($"T | Backup-EtcdCluster '{_workstation.Backups}'");
@@ -54,8 +63,9 @@ internal sealed partial class SequenceRun : IDisposable
     public string Run(Step step, int number)
     {
         _transcript.Clear();
-        if (step.Name != Step.Again)
+        if (step.Name is not (Step.Again or Step.Follow))
         {
+            _recommended = null;
             (_previousCommand, _isDone) = (null, null);
         }
 
@@ -64,6 +74,8 @@ internal sealed partial class SequenceRun : IDisposable
             Step.EndFaults => EndFaults(),
             Step.Recover => Recover(),
             Step.Again => RequireDone(Execute(step, () => _previousCommand)),
+            Step.Follow => Follow(step),
+            Step.Timer => RunTimers(),
             Step.Advice => $"{Execute(step, _advice.RecoveryOption)} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}",
             _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
             _ => Inject(step),
@@ -85,10 +97,10 @@ internal sealed partial class SequenceRun : IDisposable
     [GeneratedRegex(@"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
     private static partial Regex RestoreSource();
 
-    [GeneratedRegex("Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"T \| Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]
     private static partial Regex StopsAllMembers();
 
-    [GeneratedRegex(@"-CopyName .*=(?<address>[\d.]+)", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"-CopyName drill -Destination (?<folder>\S+) .*=(?<address>[\d.]+)", RegexOptions.None, 1000)]
     private static partial Regex CopyHost();
 
     private bool IsHealthy(Observation now) => now.Problem(_workstation.Topology) is null;
@@ -100,6 +112,7 @@ internal sealed partial class SequenceRun : IDisposable
         _usedHosts.UnionWith(now.Hosts.Values.Where(host => host.HasData || host.HasKubeletDropIn).Select(host => host.Host));
         _faults.SecondCluster?.RequireUntouched();
         _data.Check(now);
+        _backups.Check(now);
         _caKey.Check(now, _workstation.Topology);
         return now;
     }
@@ -128,19 +141,45 @@ internal sealed partial class SequenceRun : IDisposable
         }
 
         LabHost[] targets = [.. hosts];
-        if (targets.Length == 0 || !_hazard.TryAccept(step.Name, targets, before))
+        if (targets.Length == 0)
         {
             return "skipped";
         }
 
-        _faults.Inject(step.Name, targets);
-        _data.CopiesDestroyed(InjectedFaults.DestroysData(step.Name) ? targets : [], before);
+        if (_hazard.Record(step.Name, targets, before))
+        {
+            _data.EmptyBootstrapIsPossible(before);
+        }
+
+        _backups.AddForeign(() => _faults.Inject(step.Name, targets));
+        _data.CopiesDestroyed(InjectedFaults.DestroysData(step.Name) ? targets : [], mayRejoin: step.Name == "wipe", before);
         _workstation.SaveVersion();
 
         // Wait for an election, so that rule c knows whether the next command starts with a quorum.
         bool keepsQuorum = before.Voters.Except(targets).Count(host => before[host].Data is not null) > before.Voters.Length / 2;
-        ObserveUntil(keepsQuorum ? 5 : 0, now => now.HasQuorum);
+        ObserveUntil(keepsQuorum || _data.MayBeEmptied ? 5 : 0, now => now.HasQuorum);
         return string.Join(',', targets.AsEnumerable());
+    }
+
+    private string Follow(Step step)
+    {
+        (string? command, Func<Observation, bool>? isDone) = (_previousCommand, _isDone);
+        CommandResult result = Execute(step, () => _recommended);
+        (_previousCommand, _isDone) = (command, isDone);
+        return $"{result} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}";
+    }
+
+    // The leader comes first, as in a real schedule. Without its record in etcd, the followers take backups too.
+    private string RunTimers()
+    {
+        LabHost[] hosts = [.. _faults.UsableHosts.Where(host => Now[host].HasBackupTimer).OrderByDescending(host => Now[host].Status?.IsLeader)];
+        foreach (LabHost host in hosts)
+        {
+            host.Root("systemctl start etcdha-backup || :", timeoutSec: 120);
+        }
+
+        Observe();
+        return hosts.Length == 0 ? "skipped" : "ok";
     }
 
     private string EndFaults()
@@ -172,7 +211,7 @@ internal sealed partial class SequenceRun : IDisposable
             _transcript.AddRange(actions.Select(action => action.ToString()));
             AdvisedAction? next = actions.FirstOrDefault(action => (action.Command.Length > 0 || action.AsksForNewHosts)
                 && (action.IsProblem || !IsHealthy(Now))
-                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited));
+                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
             if (next is null)
             {
                 if (IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy))
@@ -223,7 +262,12 @@ internal sealed partial class SequenceRun : IDisposable
         Call call = null!;
         LabHost[] free = FreeHosts();
         CommandResult result = Execute(step, () => command.Text(
-            call = new(step, number, _workstation.Topology, Now, free, _workstation.Backups, _workstation.NewestSnapshot)));
+            call = new(step, number, _workstation.Topology, Now, free, _workstation.Backups, _backups.Latest)
+            {
+                Drill = _drill,
+                BestBackup = () => _backups.BestInFolder,
+                Current = () => _workstation.Topology,
+            }));
         _isDone = now => command.IsDone(call, now);
         return RequireDone(result);
     }
@@ -240,7 +284,7 @@ internal sealed partial class SequenceRun : IDisposable
     // The command's text is created after the switch to the stale files, because the text depends on them.
     private CommandResult Execute(Step step, Func<string?> createText)
     {
-        (Observation before, LabHost? free, string? text) = (Now, FreeHosts().FirstOrDefault(), null);
+        (Observation before, LabHost[] free, string? text) = (Now, FreeHosts(), null);
         _clients.Outages.Clear();
         CommandResult result = _workstation.WithStaleFiles(step.Stale, () =>
             (text = WithNewHost(createText(), free)) is null ? CommandResult.Skipped : Invoke(text, step, before));
@@ -261,34 +305,46 @@ internal sealed partial class SequenceRun : IDisposable
         return result;
     }
 
-    private string? WithNewHost(string? text, LabHost? free)
+    private string? WithNewHost(string? text, LabHost[] free)
     {
-        if (text?.Contains(Commands.NewHost, StringComparison.Ordinal) != true)
+        string[] parts = text?.Split(Commands.NewHost) ?? [];
+        if (parts.Length == 0 || parts.Length - 1 > free.Length)
         {
-            return text;
+            return null;
         }
 
-        if (free is not null && _usedHosts.Contains(free))
+        foreach (LabHost host in free.Take(parts.Length - 1).Where(_usedHosts.Contains))
         {
-            _faults.Reinstall(free);
+            _faults.Reinstall(host);
         }
 
-        return free is null ? null : text.Replace(Commands.NewHost, free.Address, StringComparison.Ordinal);
+        return parts[0] + string.Concat(free.Zip(parts.Skip(1), (host, rest) => host.Address + rest));
     }
 
     private CommandResult Invoke(string text, Step step, Observation before)
     {
         Match source = RestoreSource().Match(text);
         Member? survivor = _workstation.Topology.Members.FirstOrDefault(member => member.Name == source.Groups["member"].Value);
+        int members = _workstation.Topology.Members.Count;
+        LabHost[] unreachable = [.. _workstation.Topology.Members.Select(member => member.Host).Where(host => !_faults.IsReachable(host))];
+        long best = _workstation.Topology.Members.Select(member => member.Host).Intersect(_faults.UsableHosts)
+            .Select(host => Math.Max(_data.RevisionHeldBy(host), _backups.BestOn(host))).Append(_backups.BestInFolder).Max();
         _transcript.Add("PS> " + (_previousCommand = text));
         CommandResult result = _workstation.Run(text, step.Kill, hasShortTimeouts: step.Name != Step.Recover);
         _transcript.AddRange(result.Lines);
+        _recommended = result.RecommendedCommand;
         _workstation.AdoptRebuiltFiles();
         Match copy = CopyHost().Match(text);
         if (source.Success && !copy.Success && !result.IsRefused)
         {
-            _data.RestoreStarted(
-                survivor is null ? Observer.RevisionOfSnapshot(source.Groups["snapshot"].Value) : _data.RevisionHeldBy(survivor.Host), before);
+            // The advice must choose the best source of all, and a folder stands for its best backup.
+            string snapshot = source.Groups["snapshot"].Value;
+            long chosen = survivor is not null ? _data.RevisionHeldBy(survivor.Host)
+                : Directory.Exists(snapshot) ? _backups.BestInFolder
+                : _backups.IsOwn(snapshot) ? Observer.RevisionOfSnapshot(snapshot) : 0;
+            bool isAdvised = step.Name is Step.Advice or Step.Recover;
+            _data.RestoreStarted(isAdvised ? Math.Max(chosen, best) : chosen, before);
+            _faults.DestroyOnReturn(text.Contains("-SingleMember", StringComparison.Ordinal) && unreachable.Length > members / 2 ? unreachable : []);
         }
 
         // The locks of a killed command expire after 40 seconds. The test removes them instead of waiting.
@@ -296,18 +352,25 @@ internal sealed partial class SequenceRun : IDisposable
             "[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock", timeoutSec: 180));
         if (copy.Success)
         {
-            EndDrill(TopologyFile.HostAt(copy.Groups["address"].Value), result);
+            EndDrill(TopologyFile.HostAt(copy.Groups["address"].Value), copy.Groups["folder"].Value, result);
         }
 
         return result;
     }
 
-    // The copy must have the data of the backup. Its host is then reinstalled, so that the observer sees only the original.
-    private void EndDrill(LabHost host, CommandResult result)
+    // The copy must have the data of the backup. Its own backup stays in the shared folder, and its files stay too. Its host is then
+    // reinstalled, so that the observer sees only the original.
+    private void EndDrill(LabHost host, string folder, CommandResult result)
     {
         string key = _clients.Acknowledged[0].Key;
         ViolationException.ThrowIf(
             result.IsSuccess && host.Ctl($"ctl get {key} --keys-only") != key, "e", $"the copy on {host} lacks the key {key}");
+        if (result.IsSuccess)
+        {
+            _drill = Path.GetFullPath(folder + "/etcd.yaml", _workstation.Folder.Path);
+            _backups.AddForeign(() => _workstation.Folder.Succeed($"Backup-EtcdCluster '{_drill}' '{_workstation.Backups}'"));
+        }
+
         _faults.Reinstall(host);
     }
 

@@ -14,6 +14,12 @@ internal sealed record Step(string Name, params int[] Members)
     /// <summary>Runs the previous command again, which resumes it if it was killed.</summary>
     public const string Again = "again";
 
+    /// <summary>Runs the command that the previous command's error recommends without a condition.</summary>
+    public const string Follow = "follow";
+
+    /// <summary>Runs the backup timer's service on the members' hosts.</summary>
+    public const string Timer = "timer";
+
     /// <summary>Powers on all hosts, heals the network and frees the disks. Hosts that were replaced return, too.</summary>
     public const string EndFaults = "end-faults";
 

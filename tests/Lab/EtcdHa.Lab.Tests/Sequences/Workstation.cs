@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
 
@@ -10,6 +12,8 @@ internal sealed partial class Workstation : IDisposable
     /// <summary>The folder in which a rebuild creates its files, as on a new workstation.</summary>
     public const string Rebuilt = "../rebuilt";
 
+    public const string BackupCertificate = "../backup.crt";
+
     // A timeout is a legal outcome of a step. Advised commands run with the default timeouts instead.
     private const string ShortTimeouts = "'*-Etcd*:HealthTimeout' = 20; '*-Etcd*:CatchUpTimeout' = 20";
 
@@ -20,7 +24,11 @@ internal sealed partial class Workstation : IDisposable
         string members = string.Join(", ", LabEnvironment.Hosts(script.Size).Select(host => $"{host.Name}={host.Address}"));
         Folder = OperatorFolder.Create(root + "/operator", members, script.Version + "-0");
         Backups = root + "/backups";
-        File.AppendAllText(Folder.TopologyFile, script.HasCaKeyHost ? "" : "caKeyHost: none\n");
+        File.AppendAllText(Folder.TopologyFile, "name: prod\n" + (script.HasCaKeyHost ? "" : "caKeyHost: none\n"));
+        using var key = RSA.Create(2048);
+        using X509Certificate2 certificate = new CertificateRequest("CN=backup", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
+        File.WriteAllText(Path.GetFullPath(BackupCertificate, Folder.Path), certificate.ExportCertificatePem());
     }
 
     public OperatorFolder Folder { get; }
@@ -28,8 +36,6 @@ internal sealed partial class Workstation : IDisposable
     public string Backups { get; }
 
     public TopologyFile Topology => TopologyFile.Read(Folder.TopologyFile);
-
-    public string NewestSnapshot => Directory.GetFiles(Backups, "*.db", SearchOption.AllDirectories).MaxBy(File.GetLastWriteTimeUtc)!;
 
     /// <summary>A line from each CA key that a staging folder has contained. The observer searches the hosts for these lines.</summary>
     public HashSet<string> CaKeyLines { get; } = [];
