@@ -141,6 +141,12 @@ foreach ($name in $soakFolders.Keys) {
     $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.5', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
 }
 
+# The interruptions take too long for one part, so each half gets two of their four jobs.
+$needs = $tiers.Soak.interruptions.Needs
+$tiers.Soak.Remove('interruptions')
+$tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions)[0, 1] } }
+$tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions)[2, 3] } }
+
 # The series of random sequences starts new seeds for this long.
 if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
 

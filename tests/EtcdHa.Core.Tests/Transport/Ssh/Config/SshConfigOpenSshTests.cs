@@ -200,7 +200,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(["a1.conf", "a2.conf"], Find("a?.conf"));
         Assert.Equal(["b1.conf"], Find("[!a]*.conf"));
         Assert.Equal(["a2.conf"], Find("a[2-9].conf"));
-        Assert.Equal(["a3.txt"], Find("../*/a3.*"));
+        Assert.Equal(["a3.txt"], Find($"../{_folder.Name}*/a3.*"));
         Assert.Empty(Find("none/*"));
         Assert.Empty(Find("a[z-a].conf"));
     }
