@@ -25,8 +25,8 @@ internal static class ClusterRecorder
 
         try
         {
-            HostAnswer[] answers = await Task.WhenAll(locked.Select(
-                member => context.Hosts.LockedSession(member)!.QueryAsync([ClusterRecord.Query, ScheduledBackup.Query], cancellationToken)));
+            HostAnswer[] answers = await Task.WhenAll(locked.Select(member => context.Hosts.LockedSession(member)!
+                .QueryAsync([ClusterRecord.Query, ScheduledBackup.Query], cancellationToken)));
             ClusterHistory history = HistoryOf(context, ClusterIdentity.Of(context.Topology), locked.Zip(answers));
             EtcdQuorum quorum = (await context.ObserveAsync([], cancellationToken)).Quorum;
             IReadOnlyDictionary<EtcdMember, UidKey> keys =
@@ -50,7 +50,7 @@ internal static class ClusterRecorder
         (history, host) => history.With(host.Member, host.Answer.Of(ScheduledBackup.Query))
             .With(host.Member.Name, host.Answer.Of(ClusterRecord.Query)));
 
-    /// <summary>Writes the key if it is missing, and records the revision in the staging folder. The cluster must not have lost data.</summary>
+    /// <summary>Writes a missing key, and records the revision in the staging folder. The cluster must not have lost data.</summary>
     /// <returns>The cluster's record. Its revision is 0 if etcd refused the key, for example because the database is full.</returns>
     public static async Task<ClusterRecord> RecordInEtcdAsync(
         ClusterContext context, ClusterHistory history, string clusterId, IReadOnlyDictionary<EtcdMember, UidKey> keys,

@@ -18,10 +18,7 @@ public sealed class LifecycleTests(OwnClusters clusters)
         LabHost[] members = [hosts[0], hosts[1], spare];
         using var folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
 
-        IEnumerable<EtcdEndpointHealth> health = folder.Succeed("""
-            T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles |
-                Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait
-            """).As<EtcdEndpointHealth>();
+        IEnumerable<EtcdEndpointHealth> health = folder.Succeed(OperatorFolder.GuideSteps).As<EtcdEndpointHealth>();
         Assert.Equal([true, true, true], health.Select(row => row.Healthy));
         hosts[0].Ctl("ctl put kept before-the-backup");
 

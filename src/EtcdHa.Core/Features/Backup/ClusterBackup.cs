@@ -126,7 +126,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 && backup.ClusterId != (current ?? backup.ClusterId))
             {
                 context.Events.Warning(
-                    $"The backup {backup.Path} on member {member} has the data of the cluster {ClusterIdentity.Of(backup).Name}. However, "
+                    $"The backup {backup.Path} on member {member} contains the data of another cluster (ID {backup.ClusterId}). However, "
                         + $"the topology and manifests saved with the backup describe the current cluster (ID {current}).");
             }
 

@@ -12,7 +12,7 @@ internal static class HostDatabase
     /// <summary>Returns the path of a member's database.</summary>
     public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
 
-    /// <summary>Returns a query for whether the database has <see cref="ClusterUid.Key"/>. The result is null if it is unreadable.</summary>
+    /// <summary>Returns a query for whether the database has <see cref="ClusterUid.Key"/>. Null means that it is unreadable.</summary>
     public static HostQuery<bool?> HasUidKeyQuery(EtcdTopology topology) => new(
         $"code=0; LC_ALL=C grep -qaF {ClusterUid.Key} {PosixShell.Quote(PathOf(topology))} || code=$?; echo \"uid-key|$code\"",
         answer => answer.Value("uid-key") switch { "0" => true, "1" => false, _ => null });

@@ -85,7 +85,8 @@ public abstract class ClusterStatusCommand : SshCommand
             ChecksBackupsAndControlPlane = true,
             Backups = BackupPath.Length > 0 ? backups : null,
             BackupFolder = _backupFolders.Find(Directory.Exists),
-            Snapshots = [.. backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
+            Snapshots =
+                [.. backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
         }, TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Querying clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,

@@ -30,7 +30,9 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Equal(TopologyFile.Write(built with { IsTokenGenerated = false, ClusterId = "beef" }), TopologyFile.Write(found.Topology));
+        string uid = Assert.IsType<string>(found.Topology.ClusterUid);
+        EtcdTopology expected = built with { IsTokenGenerated = false, ClusterId = "beef", ClusterUid = uid };
+        Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(found.Topology));
         Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
         ImportedStaging.Write(found.Topology, cluster.StagingPath, found.Certificates);

@@ -18,7 +18,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     [InlineData("real")]
     public void D1_A_restore_that_is_killed_right_after_the_survivor_stops_leaves_no_empty_cluster_and_can_be_finished(string pace)
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("""
             ctl put kept survivor
             for key in $(seq 40); do head -c 750000 /dev/urandom | base64 -w0 | ctl put "large/$key"; done
@@ -41,7 +41,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     [LabFact]
     public void D2_Rule1_No_command_bootstraps_a_cluster_again_while_most_members_have_no_data()
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("ctl put kept survivor");
         HostChangingCommands.Prepare(folder);
         folder.Succeed("T | Stop-EtcdMember -Member infra0");
@@ -83,7 +83,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     [LabFact]
     public void D2_A_member_that_starts_with_other_data_than_the_others_is_an_error()
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("ctl put kept survivor; ctl put second key");
         folder.Succeed("T | Stop-EtcdMember -Member infra0");
 
@@ -97,9 +97,9 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Only_the_first_build_writes_the_state_new_and_all_members_can_be_switched_to_existing()
+    public void The_guides_steps_write_the_state_new_and_all_members_can_be_switched_to_existing()
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
+        using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Assert.All(Hosts, host => Assert.Equal("new", StateOf(host)));
         Assert.NotNull(folder.Succeed("T").As<EtcdTopology>().Single().ClusterId);
         folder.RequireNoDrift();

@@ -7,6 +7,12 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <c>T</c> imports the topology file as it is at that moment.</summary>
 internal sealed class OperatorFolder : IDisposable
 {
+    /// <summary>The pipeline of the guide's single steps. Unlike Install-EtcdCluster, it leaves initial-cluster-state=new.</summary>
+    public const string GuideSteps = """
+        T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles |
+            Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait
+        """;
+
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
     private readonly LabSession _session = new();
@@ -35,6 +41,14 @@ internal sealed class OperatorFolder : IDisposable
     {
         OperatorFolder folder = Create(path, members, imageTag, kubernetesVersion, keyAlgorithm);
         folder.Succeed("T | Install-EtcdCluster -SkipHostCheck");
+        return folder;
+    }
+
+    /// <summary>Builds a cluster with <see cref="GuideSteps"/>.</summary>
+    public static OperatorFolder BuildByGuide(string path)
+    {
+        OperatorFolder folder = Create(path);
+        folder.Succeed(GuideSteps);
         return folder;
     }
 

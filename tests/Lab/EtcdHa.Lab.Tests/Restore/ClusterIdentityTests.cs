@@ -19,6 +19,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
             Restore-EtcdCluster -SnapshotPath ./backups {Name} -CopyName drill -Address infra0={hosts[3].Address}
             $drill = Backup-EtcdCluster ./drill/etcd.yaml ./backups
             Uninstall-EtcdCluster ./drill/etcd.yaml
+            T | Stop-EtcdMember -Member infra0
             T | Repair-EtcdMember -Member infra0 -Address {hosts[3].Address}
             """);
 

@@ -37,7 +37,8 @@ public sealed class DeadEndTests(OwnClusters clusters)
     public void Wiped_hosts_that_a_restore_leaves_do_not_start_a_second_cluster()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        using OperatorFolder folder = BuildWithBackup();
+        using var folder = OperatorFolder.BuildByGuide(clusters.Reset());
+        hosts[0].Ctl("ctl put kept yes");
         MemberData.LoseData(hosts[1], hosts[2]);
 
         folder.Succeed(

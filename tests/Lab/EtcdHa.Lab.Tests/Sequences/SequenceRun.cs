@@ -50,9 +50,7 @@ internal sealed partial class SequenceRun : IDisposable
 
     public void Build()
     {
-        _workstation.Folder.Succeed(!_followsGuide ? "T | Install-EtcdCluster -SkipHostCheck"
-            : "T | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles | Install-EtcdStaticPod "
-                + "| Test-EtcdClusterHealth -Wait");
+        _workstation.Folder.Succeed(_followsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipHostCheck");
         _workstation.SaveVersion();
         ObserveUntil(PatienceSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
         _workstation.Folder.Succeed($"T | Backup-EtcdCluster '{_workstation.Backups}'");
