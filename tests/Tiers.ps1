@@ -77,9 +77,9 @@ $soakFolders = [ordered] @{
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
 }
 
-# Deals the soak tests of a part to four jobs, so that both labs finish at about the same time.
+# Deals the soak tests of a part to several jobs, so that both labs finish at about the same time.
 function New-SoakJob {
-    param([string] $Name)
+    param([string] $Name, [int] $JobCount = 4)
     $project = "$root/tests/$inLab"
     $folderOf = @{}
     Get-ChildItem $project -Recurse -Filter *Tests.cs | ForEach-Object { $folderOf[$_.BaseName] = [IO.Path]::GetRelativePath($project, $_.DirectoryName) }
@@ -89,7 +89,7 @@ function New-SoakJob {
         $folder = $folderOf[$_.Split('.')[-2]]
         if ($folder -notin ($soakFolders.Values | Write-Output)) { throw "No part of Soak has the test $_. Add its folder to tests/Tiers.ps1." }
         $folder -in $soakFolders[$Name]
-    } | ForEach-Object { [pscustomobject] @{ Method = $_; Job = $index++ % 4 + 1 } } | Group-Object Job | ForEach-Object {
+    } | ForEach-Object { [pscustomobject] @{ Method = $_; Job = $index++ % $JobCount + 1 } } | Group-Object Job | ForEach-Object {
         New-LabJob "$Name-$($_.Name)" ($_.Group.Method | ForEach-Object { '-method', $_ })
     }
 }
@@ -141,11 +141,11 @@ foreach ($name in $soakFolders.Keys) {
     $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.5', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
 }
 
-# The interruptions take too long for one part, so each half gets two of their four jobs.
+# The interruptions take too long for one part, so each half gets four of eight jobs.
 $needs = $tiers.Soak.interruptions.Needs
 $tiers.Soak.Remove('interruptions')
-$tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions)[0, 1] } }
-$tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions)[2, 3] } }
+$tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[0..3] } }
+$tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[4..7] } }
 
 # The series of random sequences starts new seeds for this long.
 if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
