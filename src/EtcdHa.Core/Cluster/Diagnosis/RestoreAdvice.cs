@@ -1,6 +1,5 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;

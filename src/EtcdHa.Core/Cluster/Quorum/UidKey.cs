@@ -1,6 +1,6 @@
-using Etcdserverpb;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Spec.Topology;
+using Etcdserverpb;
 using Google.Protobuf;
 
 namespace EtcdHa.Core.Cluster.Quorum;

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host.Files;
