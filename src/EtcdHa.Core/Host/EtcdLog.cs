@@ -96,7 +96,7 @@ internal static partial class EtcdLog
     /// <returns>At most two messages, joined by <c>"; "</c>. The result is empty if the log has no relevant message.</returns>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
-        (Level Level, string Text)[] messages = [.. lines.Select(l => Parse(Unwrap(l))).Where(l => l.Text.Length > 0)];
+        (Level Level, string Text)[] messages = [.. WholeLines(lines).Select(Parse).Where(l => l.Text.Length > 0)];
         Level worst = messages.Length == 0 ? Level.Other : messages.Max(l => l.Level);
         string? flagError = messages.Select(l => l.Text).FirstOrDefault(text => FlagError().IsMatch(text));
         return worst == Level.Other && isRunning ? ""
@@ -110,6 +110,23 @@ internal static partial class EtcdLog
 
     /// <summary>Whether messages from <see cref="LastErrors"/> say that etcd cannot open the member's data because it is damaged.</summary>
     public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
+
+    // The Go runtime writes a crash message in several pieces, which the container runtime may log as partial lines.
+    private static IEnumerable<string> WholeLines(IEnumerable<string> lines)
+    {
+        string text = "";
+        foreach (string line in lines)
+        {
+            text += Unwrap(line);
+            if (!Cri().Match(line).Groups["partial"].Success)
+            {
+                yield return text;
+                text = "";
+            }
+        }
+
+        yield return text;
+    }
 
     private static string Unwrap(string line)
         => Cri().Match(line) is { Success: true } cri ? line[cri.Length..]
@@ -152,7 +169,7 @@ internal static partial class EtcdLog
 
     // Matches the prefix of a line in Kubernetes' CRI log format, such as "2026-11-26T15:14:42.123456789Z stderr F text". F marks a full
     // line, and P a partial line.
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) [FP] ")]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) (?:F|(?<partial>P)) ")]
     private static partial Regex Cri();
 
     // Matches the error that etcd logs for an invalid command-line flag. Go's flag package prints this error, followed by etcd's usage

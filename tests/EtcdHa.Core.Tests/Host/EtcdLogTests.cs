@@ -23,6 +23,14 @@ public sealed class EtcdLogTests
     }
 
     [Fact]
+    public void A_crash_message_that_was_logged_as_partial_lines_is_joined()
+    {
+        const string Prefix = "2026-11-26T15:14:43.123456789Z stderr ";
+
+        Assert.Equal("fatal error: fault", Of(Prefix + "P fatal error: ", Prefix + "P fault", Prefix + "F ", Prefix + "F goroutine 1"));
+    }
+
+    [Fact]
     public void Dockers_log_is_read_too()
         => Assert.Equal(Said, Of("{\"log\":\"" + Capnslog + "\\n\",\"stream\":\"stderr\",\"time\":\"2026-11-26T15:14:43Z\"}"));
 
