@@ -17,14 +17,16 @@ internal static class BootstrapEnd
         => OperationRecord.BeginAsync(context.Hosts, OperationKind.Installation, "Install-EtcdCluster", cancellationToken);
 
     /// <param name="context">The cluster, with its recorded ID.</param>
-    public static async Task RunAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
+    /// <param name="isJustStarted">Whether this command started the cluster. Nothing depends on such a cluster yet.</param>
+    public static async Task RunAsync(ClusterContext context, PlanRequest request, bool isJustStarted, CancellationToken cancellationToken)
     {
         await ClusterRecorder.UpdateAsync(context, cancellationToken);
         EtcdTopology topology = context.Topology;
         UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
 
         // Without clients, the cluster need not be stable between the restarts, and a cluster of one or two may lose its quorum.
-        ClusterContext restarting = key.Revision > UnusedRevision ? context : context with
+        bool isInUse = !isJustStarted && key.Revision > UnusedRevision;
+        ClusterContext restarting = isInUse ? context : context with
         {
             Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
             Events = context.Events with { Warning = context.Events.Verbose },

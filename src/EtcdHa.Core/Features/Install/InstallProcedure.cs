@@ -108,7 +108,9 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             new Phase("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data")
             {
                 Pending = Change.On(request.Members, "set initial-cluster-state=existing in the manifest, and restart etcd"),
-                Apply = token => install.IsVerified ? BootstrapEnd.RunAsync(Context.With(Topology), request, token) : Task.CompletedTask,
+                Apply = token => install.IsVerified
+                    ? BootstrapEnd.RunAsync(Context.With(Topology), request, install.StartsCluster, token)
+                    : Task.CompletedTask,
             }.When(endsBootstrap),
             new Phase("first-backup", "Take the first scheduled backup")
             {
