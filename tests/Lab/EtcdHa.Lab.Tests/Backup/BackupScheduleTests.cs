@@ -49,7 +49,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdBackup $backups"));
 
         Assert.Equal(EtcdBackupScheduleState.Missing, Schedule("Unregister").State);
-        Assert.Equal("2", leader.Root($"ls {Folder} | wc -l"));
+        Assert.Equal("db db info info", leader.Root($"echo $(ls {Folder} | sed 's/.*[.]//' | sort)"));
     }
 
     [LabFact]
