@@ -60,6 +60,18 @@ public sealed class RestoredKubernetesTests
         Assert.DoesNotContain(host.Traffic, call => call.Result?.Output.Span.IndexOf("c2VjcmV0"u8) >= 0);
     }
 
+    [Fact]
+    public async Task A_key_name_counts_only_for_the_provider_that_lists_it()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/etc/kubernetes/encryption.yaml", "providers:\n- secretbox:\n    keys: [{name: key1}]\n- aescbc:\n    keys: [{name: key2}]\n");
+
+        EncryptionConfiguration found = (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
+
+        Assert.True(found.Has(new("secretbox", "key1")) && found.Has(new("aescbc", "key2")));
+        Assert.False(found.Has(new("aescbc", "key1")));
+    }
+
     private static async Task<TestHost> ControlPlaneAsync(string configuration)
     {
         TestHost host = await TestHost.CreateAsync();
