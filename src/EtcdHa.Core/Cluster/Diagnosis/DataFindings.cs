@@ -71,7 +71,8 @@ internal static class DataFindings
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
                 Proposals.Manual(
                     "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the member "
-                    + "with the correct data. Then run Restore-EtcdCluster -Rollback -FromMember with that member.",
+                    + "with the correct data. Then run Restore-EtcdCluster -Rollback "
+                    + $"-ClusterName {CommandText.Argument($"{advice.Facts.Topology}")} -FromMember with that member.",
                     disputed));
         }
     }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -76,8 +77,8 @@ internal static class MemberFindings
                 MemberDataNewer, $"{status.Reason}; {newer}",
                 [
                     Proposals.Manual(
-                        $"Find out which data is correct. To keep the data of {member}, run "
-                        + $"Restore-EtcdCluster -Rollback -FromMember {member}.", member),
+                        $"Find out which data is correct. To keep the data of {member}, run Restore-EtcdCluster -Rollback "
+                        + $"-ClusterName {CommandText.Argument($"{facts.Topology}")} -FromMember {member}.", member),
                     .. Replace(advice, member, null).Select(p => p.If(DataIsUnwanted, $"If the data of {member} is not needed")
                         with { DataLoss = $"the newer data of {member}, which is renamed and not deleted" }),
                 ]),
