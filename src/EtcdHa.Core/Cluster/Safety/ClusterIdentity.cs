@@ -98,7 +98,9 @@ internal sealed record ClusterIdentity(string? Uid)
             return Uid == found.Uid ? Ownership.Ours : Ownership.Foreign;
         }
 
-        bool hasSameIdAndCa = ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains);
+        // The first backup of a cluster derives its UID from the ID and the CA, and cannot record it in the topology.
+        bool hasSameIdAndCa = (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))
+            || (found.Uid is not null && ClusterIds.Any(id => Cas.Any(ca => ClusterUid.Derive(id, ca) == found.Uid)));
         return hasSameIdAndCa || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
     }
 }

@@ -81,6 +81,55 @@ public sealed partial class SafetyRulesTests
         Assert.Equal(good, history.Highest);
     }
 
+    [Fact]
+    public void The_history_has_only_the_own_backups_and_knows_which_have_the_key_or_follow_a_loss()
+    {
+        EtcdSnapshot withKey = SnapshotOf(token: null) with { Revision = 20, ClusterUid = OwnUid };
+        EtcdBackup marked = BackupOf(withKey with { Revision = 70 }, OwnUid) with { IsAfterDataLoss = true };
+        EtcdBackup keyless = BackupOf(withKey with { Revision = 80, ClusterUid = null }, OwnUid);
+        EtcdBackup other = BackupOf(withKey with { Revision = 90, ClusterUid = OtherUid }, OtherUid);
+
+        Assert.Equal(20, HistoryOf().With([BackupOf(withKey, OwnUid), marked, keyless, other]).Highest!.Revision);
+    }
+
+    [Fact]
+    public void A_copy_without_the_key_follows_a_loss_if_the_key_existed_at_the_same_revision()
+        => Assert.True(HistoryOf(new ClusterRecord("c", OwnUid, 20)).IsAfterLoss(new(20, "keyless", "c") { HasUidKey = false }));
+
+    [Fact]
+    public void The_evidence_of_a_missing_key_is_a_member_with_the_key_or_else_the_newest_copy_with_it()
+    {
+        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20)).With([new KnownRevision(25, "the backup", "c") { HasUidKey = true }]);
+
+        Assert.Contains("the member infra0", Loss(history, "25k 30 30")!.Evidence, StringComparison.Ordinal);
+        Assert.Contains("the backup", Loss(history, "30 30 30")!.Evidence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("10k", true)]
+    [InlineData("10", false)]
+    [InlineData("30", false)]
+    [InlineData("30k", false)]
+    public void Only_a_cluster_with_the_key_and_a_lower_revision_has_old_data(string member, bool expected)
+    {
+        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20))
+            .With([new KnownRevision(8, "the backup", "c") { HasUidKey = true, IsAfterDataLoss = true }]);
+
+        Assert.Equal(expected, Loss(history, member)!.HasOldData);
+    }
+
+    [Fact]
+    public void An_empty_cluster_is_compared_with_the_old_data_and_not_with_its_own_backup()
+    {
+        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20)).With([new KnownRevision(90, "keyless", "c") { HasUidKey = false }]);
+
+        Assert.Contains("has revision 20", Loss(history, "5")!.Evidence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_cluster_ID_without_a_record_does_not_wait_for_its_key()
+        => Assert.NotNull(Loss(HistoryOf(new ClusterRecord("b", OwnUid, 20)), "900"));
+
     private static ClusterHistory HistoryOf(params ClusterRecord[] records) => new ClusterHistory(new(OwnUid)).With("infra0", records);
 
     private static DataLoss? Loss(ClusterHistory history, string members) => history.LossOf("c", members.Split(' ').Zip(Three.Members)

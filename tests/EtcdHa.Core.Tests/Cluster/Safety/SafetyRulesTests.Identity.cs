@@ -104,8 +104,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_description_of_a_backup_cannot_claim_the_snapshot_of_another_cluster()
     {
-        EtcdSnapshot other = SnapshotOf("other") with { ClusterUid = OtherUid };
-        EtcdBackup backup = new() { Path = "", Cluster = "", ClusterId = "c", ClusterUid = OwnUid, Time = default, Source = "", Snapshot = other };
+        EtcdBackup backup = BackupOf(SnapshotOf("other") with { ClusterUid = OtherUid }, OwnUid);
 
         Assert.Equal(Ownership.Unknown, Facts(Prod).Identity.Owns(ClusterIdentity.Of(backup)));
     }
@@ -147,6 +146,91 @@ public sealed partial class SafetyRulesTests
         Assert.Equal((30, "a scheduled backup on infra0"), (facts.History.Highest!.Revision, facts.History.Highest.Source));
         Assert.Equal(40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 40) } }).History.Highest!.Revision);
     }
+
+    [Theory]
+    [InlineData("c", true, "Ours")]
+    [InlineData("b", true, "Unknown")]
+    [InlineData("c", false, "Unknown")]
+    public void A_topology_without_a_UID_owns_the_backups_with_its_cluster_ID_and_CA(string id, bool hasSameCa, string expected)
+    {
+        ClusterIdentity cluster = new(Uid: null) { ClusterIds = ["c", "a"], Cas = ["new", "old"] };
+
+        Assert.Equal(expected, $"{cluster.Owns(new(ClusterUid.Derive(id, hasSameCa ? "old" : "other")))}");
+    }
+
+    [Theory]
+    [InlineData("a", "old", "Ours")]
+    [InlineData("a", "other", "Unknown")]
+    [InlineData("b", "old", "Unknown")]
+    public void Without_a_UID_one_of_the_cluster_IDs_and_one_of_the_CAs_must_both_match(string id, string ca, string expected)
+    {
+        ClusterIdentity cluster = new(OwnUid) { ClusterIds = ["c", "a"], Cas = ["new", "old"] };
+
+        Assert.Equal(expected, $"{cluster.Owns(new(Uid: null) { ClusterIds = [id], Cas = [ca] })}");
+    }
+
+    [Fact]
+    public void A_topology_has_a_cluster_ID_if_it_records_one_or_if_its_token_is_known()
+    {
+        EtcdTopology pending = Three with { InitialClusterToken = null, IsTokenGenerated = true };
+
+        Assert.Equal(["c"], ClusterIdentity.Of(pending).ClusterIds);
+        Assert.Empty(ClusterIdentity.Of(pending with { ClusterId = null }).ClusterIds);
+        Assert.Equal(ClusterIdentity.Of(SnapshotOf("first-build"), null).ClusterIds, ClusterIdentity.Of(Three with { ClusterId = null }).ClusterIds);
+    }
+
+    [Fact]
+    public void A_host_has_the_cluster_IDs_of_its_data_and_of_its_records()
+    {
+        Assert.Equal(["c", "b"], ClusterIdentity.OfHost("c", [new("b", OwnUid, 1)], ca: null, peer: null).ClusterIds);
+        Assert.Equal(["b"], ClusterIdentity.OfHost(clusterId: null, [new("b", OwnUid, 1)], ca: null, peer: null).ClusterIds);
+    }
+
+    [Fact]
+    public void A_backup_of_data_without_the_key_has_the_UID_and_the_cluster_ID_of_its_description()
+    {
+        ClusterIdentity backup = ClusterIdentity.Of(BackupOf(SnapshotOf(token: null), OwnUid));
+
+        Assert.Equal((OwnUid, "c"), (backup.Uid, backup.ClusterIds.Single()));
+        Assert.Empty(backup.UniqueValues);
+    }
+
+    [Theory]
+    [InlineData("c", null, true)]
+    [InlineData("c", OtherUid, false)]
+    [InlineData("b", null, false)]
+    public void Only_the_member_IDs_of_the_own_hosts_identify_the_cluster(string id, string? uid, bool expected)
+    {
+        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(id, uid, 5)] };
+
+        Assert.Equal(expected, Facts(Prod, host).Identity.UniqueValues.Contains(host.MemberId));
+    }
+
+    [Fact]
+    public void A_wiped_host_with_the_same_CA_and_no_record_could_join_the_cluster()
+    {
+        InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1));
+        InspectedHost recorded = wiped with { Records = [new("b", OtherUid, 9)] };
+
+        Assert.Equal(HostRole.Empty, Facts(Prod, wiped).RoleOf(wiped));
+        Assert.Equal(HostRole.Empty, Facts(Three, recorded).RoleOf(recorded));
+    }
+
+    // Each host is the cluster ID of its data. The topology's is c.
+    [Theory]
+    [InlineData("1 2 3", 3)]
+    [InlineData("1 1 1", 0)] // One restored cluster: the member IDs differ.
+    [InlineData("1 2 c", 0)]
+    [InlineData("1 c c", 0)]
+    public void Hosts_that_each_have_another_cluster_ID_are_separate_clusters(string ids, int expected)
+    {
+        InspectedHost[] hosts = [.. ids.Split(' ').Select((id, i) => Host(Prod, i, Convert.ToUInt64(id, 16)))];
+
+        Assert.Equal(expected, Facts(Prod, hosts).SeparateClusters.Count);
+    }
+
+    private static EtcdBackup BackupOf(EtcdSnapshot snapshot, string uid)
+        => new() { Path = "", Cluster = "", ClusterId = "c", ClusterUid = uid, Time = default, Source = "", Snapshot = snapshot };
 
     private static EtcdSnapshot SnapshotOf(string? token) => new()
     {

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Spec.Topology;
@@ -12,6 +14,9 @@ public sealed class BackupScriptTests
     private const int Now = 1_800_000_000;
     private const int Hour = 3600;
     private const string Uid = "00000000-0000-0000-0000-00000000000a";
+
+    public static MatrixTheoryData<int, string, bool> Histories { get; } = new(
+        [0, 10, 90], ["", "20 true false", "90 true false", "5 false false", "90 false false", "8 true true", "8 false true"], [true, false]);
 
     // The interval is 6 hours, so a record is recent for 7.5 hours.
     [Theory]
@@ -108,6 +113,32 @@ public sealed class BackupScriptTests
         Assert.Equal(2, backups.Count);
         Assert.Equal((Uid, leader != 0, false), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.IsAfterDataLoss)).Single());
         Assert.Equal($"{Uid} {recorded}\n", host.Read($"{ClusterRecord.Folder}/c"));
+    }
+
+    // The member is at revision 50. The earlier backup is "REVISION HAS_KEY IS_AFTER_LOSS".
+    [Theory]
+    [Soak]
+    [MemberData(nameof(Histories))]
+    public async Task The_timer_and_the_workstation_agree_whether_data_was_lost(int recorded, string earlier, bool hasKey)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} {recorded}\n");
+        host.Write("/run/uid", hasKey ? Uid : "");
+        if (earlier.Split(' ', 2) is [var revision, var flags])
+        {
+            host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{revision}.db", "");
+            host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{revision}.info", $"{Uid} true {flags}\n");
+        }
+
+        EtcdMember member = Samples.Page().Members[0];
+        ClusterHistory history = new ClusterHistory(new(Uid)).With(member.Name, [new ClusterRecord("c", Uid, recorded)])
+            .With(member, await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken));
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, ""));
+
+        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        DataLoss? loss = history.LossOf("c", new Dictionary<EtcdMember, UidKey> { [member] = new(hasKey ? Uid : null, 50) });
+        Assert.Equal(loss is not null, backups.Single(backup => backup.Revision == 50).IsAfterDataLoss);
     }
 
     private static async Task<int> RunAsync(TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null)
