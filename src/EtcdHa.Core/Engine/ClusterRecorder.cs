@@ -45,10 +45,9 @@ internal static class ClusterRecorder
 
     /// <param name="hosts">The answers to <see cref="ClusterRecord.Query"/> and <see cref="ScheduledBackup.Query"/>.</param>
     public static ClusterHistory HistoryOf(
-        ClusterContext context, ClusterIdentity cluster, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts) => hosts.Aggregate(
-        new ClusterHistory(cluster).With("the staging folder", context.Staging.Record is { } record ? [record] : []),
-        (history, host) => history.With(host.Member, host.Answer.Of(ScheduledBackup.Query))
-            .With(host.Member.Name, host.Answer.Of(ClusterRecord.Query)));
+        ClusterContext context, ClusterIdentity cluster, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts) => ClusterHistory.Of(
+        cluster, context.Staging.Record,
+        hosts.Select(host => (host.Member, host.Answer.Of(ClusterRecord.Query), host.Answer.Of(ScheduledBackup.Query))));
 
     /// <summary>Writes a missing key, and records the revision in the staging folder. The cluster must not have lost data.</summary>
     /// <returns>The cluster's record. Its revision is 0 if etcd refused the key, for example because the database is full.</returns>

@@ -30,8 +30,7 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
-    public static IEnumerable<InspectedHost> Survivors(StatusFacts facts) => facts.OwnHosts.Where(
-        h => facts.Cluster.RoleOf(h) == HostRole.Member || (h.ClusterId is not null && facts.Cluster.OwnerOf(h) == Ownership.Ours));
+    public static IEnumerable<InspectedHost> Survivors(StatusFacts facts) => facts.OwnHosts.Where(facts.Cluster.HasOwnData);
 
     private static Proposal? Prerequisite(Advice advice)
     {

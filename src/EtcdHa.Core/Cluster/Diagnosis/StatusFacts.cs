@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -70,6 +71,9 @@ internal sealed record SavedSnapshot(EtcdSnapshot Content, EtcdBackup? Backup = 
 /// <summary>Everything that was observed about a cluster. This is the only input of <see cref="ClusterDiagnosis"/>.</summary>
 internal sealed record StatusFacts
 {
+    // Many findings read the history. A field would not work, because a copy made with "with" would keep its value.
+    private static readonly ConditionalWeakTable<StatusFacts, ClusterHistory> Histories = [];
+
     /// <param name="view">What etcd reported.</param>
     /// <param name="inspected">What was found in the staging folder and on the hosts.</param>
     public StatusFacts(ClusterView view, ClusterFacts inspected)
@@ -160,9 +164,7 @@ internal sealed record StatusFacts
     public string? UidKeyError { get; init; }
 
     /// <summary>The revisions in the records, in the backups and in the databases of the unhealthy members.</summary>
-    public ClusterHistory History => Cluster.History.With(Backups ?? [])
-        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(s => s.Revision))
-        .With(Cluster.Members.Select(RevisionOf).OfType<KnownRevision>());
+    public ClusterHistory History => Histories.GetValue(this, facts => facts.FindHistory());
 
     /// <summary>The evidence that the running cluster has lost data; null if there is none.</summary>
     public DataLoss? DataLoss => HasQuorum && UidKeys.Count > 0 ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
@@ -244,4 +246,8 @@ internal sealed record StatusFacts
     private static EtcdClusterMember EntryOf(EtcdQuorumMember member) => member.HasStarted
         ? new(member.Id ?? "", member.Name, member.PeerUrls, [member.Health?.Endpoint ?? ""], member.IsLearner)
         : new(member.Id ?? "", "", member.PeerUrls, [], member.IsLearner);
+
+    private ClusterHistory FindHistory() => Cluster.History.With(Backups ?? [])
+        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(s => s.Revision))
+        .With(Cluster.Members.Select(RevisionOf).OfType<KnownRevision>());
 }

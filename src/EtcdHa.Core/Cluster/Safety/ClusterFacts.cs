@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using EtcdHa.Core.Cluster.Etcd;
@@ -71,7 +72,7 @@ internal sealed record StagedFacts(string Path)
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
     // Every rule asks for the role of every host many times. A field would not work, because a copy made with "with" would keep its value.
-    private static readonly ConditionalWeakTable<ClusterFacts, ClusterIdentity> Identities = [];
+    private static readonly ConditionalWeakTable<ClusterFacts, Conclusions> Cache = [];
 
     /// <summary>The ID of the etcd cluster that is running with a quorum on the topology's hosts; null if there is no quorum.</summary>
     public string? RunningClusterId { get; init; }
@@ -100,12 +101,11 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
 
     /// <summary>What the topology, the staging folder and the hosts' records know about the cluster.</summary>
-    public ClusterIdentity Identity => Identities.GetValue(this, facts => facts.FindIdentity());
+    public ClusterIdentity Identity => Cached.Identity;
 
     /// <summary>The revisions that the staging folder, the hosts' records and the scheduled backups show.</summary>
-    public ClusterHistory History => Hosts.Aggregate(
-        new ClusterHistory(Identity).With("the staging folder", Staged.Record is { } record ? [record] : []),
-        (history, host) => history.With(host.Member, host.Backups).With(host.Member.Name, host.Records));
+    public ClusterHistory History
+        => Cached.History ??= ClusterHistory.Of(Identity, Staged.Record, Hosts.Select(host => (host.Member, host.Records, host.Backups)));
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
@@ -146,6 +146,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// </summary>
     public string Refresh => CommandText.Refresh(Topology, Staged.Path);
 
+    private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
+
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
@@ -159,7 +161,16 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
     }
 
-    public HostRole RoleOf(InspectedHost host)
+    /// <summary>Checks whether a host has data of this cluster, whether current or from before a restore.</summary>
+    public bool HasOwnData(InspectedHost host)
+        => RoleOf(host) == HostRole.Member || (host.ClusterId is not null && OwnerOf(host) == Ownership.Ours);
+
+    public HostRole RoleOf(InspectedHost host) => Cached.Roles.GetOrAdd(host, static (host, facts) => facts.FindRole(host), this);
+
+    /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
+    public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
+
+    private HostRole FindRole(InspectedHost host)
     {
         Ownership owner = OwnerOf(host);
         if (host.ClusterId is { } id)
@@ -179,9 +190,6 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
                 || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir") ? HostRole.Unknown
             : HostRole.Empty;
     }
-
-    /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
-    public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
     // A host without data can disturb this cluster if it has the cluster's CA, unless its records show that it belongs to another one.
     private bool CouldJoin(InspectedHost host)
@@ -215,4 +223,13 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));
+
+    private sealed class Conclusions(ClusterIdentity identity)
+    {
+        public ClusterIdentity Identity => identity;
+
+        public ClusterHistory? History { get; set; }
+
+        public ConcurrentDictionary<InspectedHost, HostRole> Roles { get; } = new(ReferenceEqualityComparer.Instance);
+    }
 }

@@ -53,6 +53,14 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
     /// <summary>The highest revision of the cluster's data, without what was written after a data loss; null if none is known.</summary>
     public KnownRevision? Highest => Revisions.Where(known => !IsAfterLoss(known)).MaxBy(known => known.Revision);
 
+    /// <param name="staged">The record in the staging folder, if any.</param>
+    public static ClusterHistory Of(
+        ClusterIdentity cluster, ClusterRecord? staged,
+        IEnumerable<(EtcdMember Member, IReadOnlyList<ClusterRecord> Records, IReadOnlyList<ScheduledBackup> Backups)> hosts)
+        => hosts.Aggregate(
+            new ClusterHistory(cluster).With("the staging folder", staged is null ? [] : [staged]),
+            (history, host) => history.With(host.Member, host.Backups).With(host.Member.Name, host.Records));
+
     public ClusterHistory With(IEnumerable<KnownRevision> revisions) => this with { Revisions = [.. Revisions, .. revisions] };
 
     /// <summary>Adds the cluster's own records.</summary>

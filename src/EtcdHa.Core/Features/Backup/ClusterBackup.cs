@@ -79,7 +79,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 .GroupBy(f => ClusterIdentity.Of(f.Backup).Name)
                 .OrderByDescending(g => g.Any(f => own.Owns(ClusterIdentity.Of(f.Backup)) == Ownership.Ours))
                 .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
-                .SelectMany(g => g.OrderByDescending(f => (!f.Backup.IsAfterDataLoss, f.Backup.Revision, f.Backup.Time))),
+                .SelectMany(BestFirst),
         ];
         if (newest.Length == 0)
         {
@@ -363,6 +363,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 context.Events.Warning($"{e.Message} Trying {order[i + 1].Member} instead.");
             }
         }
+    }
+
+    private static IEnumerable<(EtcdMember Member, ScheduledBackup Backup)> BestFirst(
+        IEnumerable<(EtcdMember Member, ScheduledBackup Backup)> cluster)
+    {
+        ClusterHistory history = new ClusterHistory(new(Uid: null)).With(cluster.Select(f => KnownRevision.Of(f.Backup, f.Member)));
+        return cluster.OrderByDescending(f => (history.RankOf(KnownRevision.Of(f.Backup, f.Member)), f.Backup.Time));
     }
 
     private async Task<EtcdBackup> FetchAsync(

@@ -22,15 +22,16 @@ internal static class BootstrapEnd
     {
         await ClusterRecorder.UpdateAsync(context, cancellationToken);
         EtcdTopology topology = context.Topology;
-        UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
 
         // Without clients, the cluster need not be stable between the restarts, and a cluster of one or two may lose its quorum.
-        bool isInUse = !isJustStarted && key.Revision > UnusedRevision;
+        bool isInUse = !isJustStarted && await HasClientsAsync(context, cancellationToken);
         ClusterContext restarting = isInUse ? context : context with
         {
             Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
             Events = context.Events with { Warning = context.Events.Verbose },
         };
+
+        // Members that restart together would wait for each other in InitialCorruptCheck, which takes longer than one after another.
         var failures = new HostFailures(restarting.Events);
         QuorumGuard guard = restarting.NewQuorumGuard();
         request = request with { Topology = topology, Settings = request.Settings with { DisableBootstrap = true } };
@@ -46,5 +47,12 @@ internal static class BootstrapEnd
             var tools = new StepTools(restarting.Log, new QuorumGuardHook(guard, session, target));
             await StaticPodInstaller.InstallAsync(session, target, expected: null, EtcdManifestGenerator.Native, tools, token);
         }
+    }
+
+    private static async Task<bool> HasClientsAsync(ClusterContext context, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
+        UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
+        return key.Revision > UnusedRevision;
     }
 }

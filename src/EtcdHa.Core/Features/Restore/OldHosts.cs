@@ -38,8 +38,8 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
         IEnumerable<EtcdMember> earlier = staged is not null && StagedTopology.IsSameCluster(staged, original) ? staged.Members : [];
         EtcdMember[] left = [.. original.Members.Concat(earlier).ExceptBy(context.Topology.Members.Select(m => m.Address), m => m.Address)];
-        State[] states = await Task.WhenAll(
-            left.Select(old => InspectAsync(context, original, old, IdentityOf(context, request), cancellationToken)));
+        ClusterIdentity cluster = IdentityOf(context, request);
+        State[] states = await Task.WhenAll(left.Select(old => InspectAsync(context, original, old, cluster, cancellationToken)));
         return new(
             [.. left.Where((_, i) => states[i] == State.Running)], [.. left.Where((_, i) => states[i] == State.Empty).Select(ByAddress)]);
     }

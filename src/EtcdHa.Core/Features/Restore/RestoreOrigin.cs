@@ -16,7 +16,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
 
     /// <summary>The cluster of the data; null for a survivor that is a member of the restored cluster, or that has no data.</summary>
     public ClusterIdentity? Found => source.Content is { } snapshot ? ClusterIdentity.Of(snapshot, source.Backup)
-        : Survivor is { ClusterId: not null } host && !IsOwn(host) ? host.Identity
+        : Survivor is { ClusterId: not null } host && !context.Guard!.Facts.HasOwnData(host) ? host.Identity
         : null;
 
     public Ownership Owner => Found is not { } found || Restored.Owns(found) == Ownership.Ours ? Ownership.Ours : Cluster.Owns(found);
@@ -52,7 +52,4 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             ? new EtcdClusterException(EtcdError.RestoreSourceForeign, source, Found.Name, named, Cluster.Name) { Subject = named }
             : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members) { Subject = named };
     }
-
-    private bool IsOwn(InspectedHost host)
-        => context.Guard!.Facts.RoleOf(host) == HostRole.Member || context.Guard.Facts.OwnerOf(host) == Ownership.Ours;
 }
