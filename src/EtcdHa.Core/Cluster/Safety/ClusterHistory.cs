@@ -121,9 +121,10 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
             return new($"it lacks the key {ClusterUid.Key}, which {hadKey} shows to have existed", member.Revision, HasOldData: false);
         }
 
-        // The revision catches up, and then only a backup from the meantime shows the loss. If the key is back, so is the old data.
-        KnownRevision? witness =
-            Revisions.FirstOrDefault(k => k.IsAfterDataLoss && k.ClusterId == clusterId && (k.HasUidKey == true || !HasKey(member)));
+        // The revision catches up, and then only a backup from the meantime shows the loss. The old data is back if its key is, or if
+        // a restore by hand has bumped the revision.
+        KnownRevision? witness = Revisions.FirstOrDefault(known => known.IsAfterDataLoss && known.ClusterId == clusterId
+            && (!HasKey(member) || (known.HasUidKey == true && member.Revision < known.Revision + ClusterRecord.MinimumBump)));
         return witness is null ? null
             : new($"it was below an earlier revision when {witness.Source} was taken", member.Revision, HasOldData: false);
     }

@@ -64,7 +64,7 @@ internal static class BackupScript
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
         record_key={{RecordKey}} leader_test={{LeaderTest}}
-        uid_key={{ClusterUid.Key}} cluster_records={{ClusterRecord.Folder}}
+        uid_key={{ClusterUid.Key}} cluster_records={{ClusterRecord.Folder}} minimum_bump={{ClusterRecord.MinimumBump}}
         ca_file={{PosixShell.Quote(member.PathOf(topology, KubeadmCertificates.CaCertificateFile))}}
         client=
         prefer() { [ -n "$client" ] || [ ! -r "$2" ] || client=$1 client_key=$2; }

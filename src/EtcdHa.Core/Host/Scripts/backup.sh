@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2164
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, and
 # these variables: $endpoint, $data, $ca_file, $client, $client_key, $keep, $keep_daily, $keep_weekly, $interval, $time_of_day,
-# $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test, $uid_key and $cluster_records.
+# $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test, $uid_key, $cluster_records and $minimum_bump.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
@@ -59,12 +59,74 @@ output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 leader=$(field Leader)
 [ "$leader" != "$(field MemberID)" ] || is_leader=yes
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
+cluster=$(printf %x "$(field ClusterID)")
+
+stored_uid() { "$tool" get "$uid_key" --print-value-only "$@" 2>/dev/null; }
+# Sets $r, $has_key and $is_lost for an earlier backup. Fails if the backup is from another cluster.
+describe() { # FILE
+    owner=- has_key= is_lost= r=${1##*-r}
+    r=${r%.db}
+    [ ! -f "${1%.db}.info" ] || read -r owner _ has_key is_lost < "${1%.db}.info" || :
+    [ -f "$1" ] && [ "$r" -ge 0 ] 2>/dev/null && { [ "$owner" = - ] || [ "$owner" = "$cluster_uid" ]; }
+}
+# Finds out whether the cluster has lost data, as ClusterHistory.cs does. The evidence is read before the cluster's revision, so that
+# it cannot be ahead of a healthy cluster.
+check_for_loss() {
+    cluster_uid=- recorded= reset= highest=0 had_key= lost_before= lost_with_key=0
+    [ ! -f "$cluster_records/$cluster" ] || read -r cluster_uid recorded reset < "$cluster_records/$cluster" || :
+    [ "$cluster_uid" != - ] || cluster_uid=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}') || cluster_uid=-
+    for old in "$cluster"-*.db; do
+        describe "$old" || continue
+        if [ "$is_lost" = true ]; then
+            lost_before=yes
+            [ "$has_key" != true ] || [ "$r" -le "$lost_with_key" ] || lost_with_key=$r
+        else
+            [ "$r" -le "$highest" ] || highest=$r
+            [ "$has_key" != true ] || had_key=yes
+        fi
+    done
+    # Only a restore that bumps the revision ends a loss that a backup has recorded.
+    [ "$lost_with_key" = 0 ] || [ $((lost_with_key + minimum_bump)) -le "$highest" ] || highest=$((lost_with_key + minimum_bump))
+    for file in "$cluster_records"/*; do
+        [ -f "$file" ] && read -r owner r _ < "$file" && [ "$owner" = "$cluster_uid" ] && [ "$r" -gt 0 ] 2>/dev/null || continue
+        [ "${file##*/}" = "$cluster" ] || [ -z "$reset" ] || continue
+        [ "$r" -le "$highest" ] || highest=$r
+        # After a restore, the record has the revision 0 until the key has been written.
+        [ "$recorded" = 0 ] || had_key=yes
+    done
+    # The first read is linearizable.
+    if [ "$leader" = 0 ] || ! stored=$(stored_uid); then
+        leader=0
+        stored=$(stored_uid --consistency=s) || stored=$cluster_uid
+    fi
+    output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+    current=$(field Revision)
+    with_leader=true with_key=false lost=false
+    [ "$stored" != "$cluster_uid" ] || [ "$stored" = - ] || with_key=true
+    [ "$leader" != 0 ] || with_leader=false
+    [ $with_key = true ] || [ -z "$had_key" ] || lost=true
+    if [ $with_leader = true ]; then
+        [ "$current" -ge "$highest" ] && { [ $with_key = true ] || [ -z "$lost_before" ]; } || lost=true
+    fi
+}
+record_revision() {
+    [ $lost = false ] && [ $with_leader = true ] && [ $with_key = true ] || return 0
+    mkdir -p -- "$cluster_records"
+    echo "$cluster_uid $current${reset:+ $reset}" > "$cluster_records/.backup"
+    sync -- "$cluster_records/.backup"
+    mv -f -- "$cluster_records/.backup" "$cluster_records/$cluster"
+}
+
 if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
+    # Any host may be the leader's after a data loss, so each one keeps its record up to date.
+    check_for_loss
+    record_revision
     # With a time of day, all timers fire together. Only a backup since that time counts, with a margin for clock differences.
     due=$((started - (started - ${time_of_day:-0}) % interval))
     [ -z "$time_of_day" ] || max_age=$((started - due + 300))
-    while :; do
+    # A follower that finds a loss takes one backup as evidence, because the revision can catch up.
+    while [ $lost = false ] || [ -n "$lost_before" ]; do
         # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
         record=$("$tool" get "$record_key" --print-value-only) || leader=0
         taken=${record#"$leader "}
@@ -77,52 +139,8 @@ if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
         sleep 5
     done
 fi
-cluster=$(printf %x "$(field ClusterID)")
-
-# Find out whether the cluster has lost data, as ClusterHistory.cs does. The evidence is read before the cluster's revision, so that
-# it cannot be ahead of a healthy cluster.
-cluster_uid=- recorded= reset= highest=0 had_key= lost_before= lost_with_key=
-[ ! -f "$cluster_records/$cluster" ] || read -r cluster_uid recorded reset < "$cluster_records/$cluster" || :
-stored_uid() { "$tool" get "$uid_key" --print-value-only "$@" 2>/dev/null; }
-[ "$cluster_uid" != - ] || cluster_uid=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}') || cluster_uid=-
-# Sets $r, $has_key and $is_lost for an earlier backup. Fails if the backup is from another cluster.
-describe() { # FILE
-    owner=- has_key= is_lost= r=${1##*-r}
-    r=${r%.db}
-    [ ! -f "${1%.db}.info" ] || read -r owner _ has_key is_lost < "${1%.db}.info" || :
-    [ -f "$1" ] && [ "$r" -ge 0 ] 2>/dev/null && { [ "$owner" = - ] || [ "$owner" = "$cluster_uid" ]; }
-}
-for old in "$cluster"-*.db; do
-    describe "$old" || continue
-    if [ "$is_lost" = true ]; then
-        lost_before=yes
-        [ "$has_key" != true ] || lost_with_key=yes
-    else
-        [ "$r" -le "$highest" ] || highest=$r
-        [ "$has_key" != true ] || had_key=yes
-    fi
-done
-for file in "$cluster_records"/*; do
-    [ -f "$file" ] && read -r owner r _ < "$file" && [ "$owner" = "$cluster_uid" ] && [ "$r" -gt 0 ] 2>/dev/null || continue
-    [ "${file##*/}" = "$cluster" ] || [ -z "$reset" ] || continue
-    [ "$r" -le "$highest" ] || highest=$r
-    # After a restore, the record has the revision 0 until the key has been written.
-    [ "$recorded" = 0 ] || had_key=yes
-done
-# This read is linearizable too.
-if [ "$leader" = 0 ] || ! stored=$(stored_uid); then
-    leader=0
-    stored=$(stored_uid --consistency=s) || stored=$cluster_uid
-fi
-output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
-revision=$(field Revision)
-with_leader=true with_key=false lost=false
-[ "$stored" != "$cluster_uid" ] || [ "$stored" = - ] || with_key=true
-[ "$leader" != 0 ] || with_leader=false
-[ $with_key = true ] || [ -z "$had_key" ] || lost=true
-if [ $with_leader = true ]; then
-    [ "$revision" -ge "$highest" ] && [ -z "$lost_with_key" ] && { [ $with_key = true ] || [ -z "$lost_before" ]; } || lost=true
-fi
+check_for_loss
+revision=$current
 size=$(field DBSize)
 
 # Do not fill the disk, because etcd stops when its disk is full.
@@ -144,12 +162,9 @@ sync -- .
 # The copy command may expire older copies, so it does not get this backup.
 [ $lost = false ] ||
     end 0 "saved $name, but the member has lost data; no backup is deleted, and this one is not copied; run Get-EtcdCluster"
-if [ $with_leader = true ] && [ $with_key = true ]; then
-    mkdir -p -- "$cluster_records"
-    echo "$cluster_uid $revision${reset:+ $reset}" > "$cluster_records/.backup"
-    sync -- "$cluster_records/.backup"
-    mv -f -- "$cluster_records/.backup" "$cluster_records/$cluster"
-fi
+[ "$cluster_uid" != - ] ||
+    end 1 "saved $name, but neither this host nor etcd has the cluster's UID; no backup is deleted or copied; run Get-EtcdCluster"
+record_revision
 
 # Keep the new backup and the backups with the highest revisions. Timestamps are not used, because the clock may have been wrong.
 # Without a leader, the new backup may hold stale data, so one more backup is kept. An earlier data loss may then still be unresolved.

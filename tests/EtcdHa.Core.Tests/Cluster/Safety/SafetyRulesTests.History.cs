@@ -61,6 +61,16 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
+    public void A_second_restore_by_hand_that_bumps_the_revision_ends_the_loss()
+    {
+        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20))
+            .With([new KnownRevision(900, "the backup", "c") { HasUidKey = true, IsAfterDataLoss = true }]);
+
+        Assert.NotNull(Loss(history, "100000899k"));
+        Assert.Null(Loss(history, "100000900k"));
+    }
+
+    [Fact]
     public void A_key_that_was_written_after_a_loss_does_not_hide_a_higher_snapshot_without_the_key()
         => Assert.NotNull(Loss(HistoryOf(new ClusterRecord("c", OwnUid, 6)).With([new KnownRevision(721, "old", "c") { HasUidKey = false }]), "7k"));
 

@@ -115,6 +115,44 @@ public sealed class BackupScriptTests
         Assert.Equal($"{Uid} {recorded}\n", host.Read($"{ClusterRecord.Folder}/c"));
     }
 
+    [Theory]
+    [InlineData(10, 50, 0)]
+    [InlineData(90, 90, 1)]
+    public async Task A_follower_records_the_revision_and_takes_a_backup_only_as_evidence_of_a_loss(int before, int after, int backups)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} {before}\n");
+
+        Assert.Equal(0, await RunAsync(host, leader: 2, $"2 {Now - Hour}"));
+
+        Assert.Equal($"{Uid} {after}\n", host.Read($"{ClusterRecord.Folder}/c"));
+        Assert.Equal(backups, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length);
+    }
+
+    [Fact]
+    public async Task A_host_that_has_lost_its_record_deletes_nothing_while_etcd_has_no_key()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r5.db", "");
+        host.Write("/run/uid", "");
+
+        Assert.Equal(1, await RunAsync(host, leader: 1, "", new() { KeepLast = 1 }));
+
+        Assert.Equal(2, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length);
+    }
+
+    [Fact]
+    public async Task The_retention_continues_after_a_restore_by_hand_that_bumped_the_revision()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r8.db", "");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r8.info", $"{Uid} true true true\n");
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", new() { KeepLast = 1 }, revision: 1_000_000_020));
+
+        Assert.EndsWith("-r1000000020.db", Assert.Single(Directory.GetFiles(host[BackupScript.Folder], "*.db")), StringComparison.Ordinal);
+    }
+
     // The member is at revision 50. The earlier backup is "REVISION HAS_KEY IS_AFTER_LOSS".
     [Theory]
     [Soak]
@@ -141,7 +179,8 @@ public sealed class BackupScriptTests
         Assert.Equal(loss is not null, backups.Single(backup => backup.Revision == 50).IsAfterDataLoss);
     }
 
-    private static async Task<int> RunAsync(TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null)
+    private static async Task<int> RunAsync(
+        TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, int revision = 50)
     {
         EtcdTopology topology = Samples.Page();
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
@@ -152,8 +191,8 @@ public sealed class BackupScriptTests
         host.Write("/run/image/etcdctl", $"""
             #!/bin/sh
             case $1 in
-                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision 50 DBSize 4 IsLearner false ;;
-                get) if [ "$2" = {ClusterUid.Key} ]; then cat /run/uid 2>/dev/null || :; else echo '{record}'; fi ;;
+                endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false ;;
+                get) if [ "$2" = {ClusterUid.Key} ]; then cat /run/uid 2>/dev/null || echo {Uid}; else echo '{record}'; fi ;;
                 snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
                 *) echo "$*" >> /run/writes ;;
             esac
