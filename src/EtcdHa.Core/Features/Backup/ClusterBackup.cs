@@ -73,11 +73,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         // cluster may have lost its data. Several hosts may share one backup folder.
         ClusterIdentity own = ClusterIdentity.Of(context.Topology);
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
+        string ClusterOf(ScheduledBackup backup)
+            => (own.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours ? own : ClusterIdentity.Of(backup)).Name;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
             .. found.SelectMany(f => f.Host.Backups, (f, backup) => (f.Member, Backup: backup)).DistinctBy(f => f.Backup.Path)
-                .GroupBy(f => ClusterIdentity.Of(f.Backup).Name)
-                .OrderByDescending(g => g.Any(f => own.Owns(ClusterIdentity.Of(f.Backup)) == Ownership.Ours))
+                .GroupBy(f => ClusterOf(f.Backup))
+                .OrderByDescending(g => g.Key == own.Name)
                 .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
                 .SelectMany(BestFirst),
         ];
@@ -89,7 +91,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         // Download the latest backup too. After a data loss, only that backup has the current data, and it stops the retention here.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup)
-            .TakeWhile(b => ClusterIdentity.Of(b).Name == ClusterIdentity.Of(newest[0].Backup).Name)
+            .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
         List<EtcdBackup> there = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
         HostFiles? files = null;

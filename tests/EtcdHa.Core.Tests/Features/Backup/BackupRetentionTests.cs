@@ -75,6 +75,15 @@ public sealed class BackupRetentionTests
         Assert.Equal(backups[1], BackupRetention.ByCluster(backups).Single()[0]);
     }
 
+    [Fact]
+    public void Nothing_is_removed_while_the_cluster_has_the_data_of_another_cluster()
+    {
+        EtcdBackup last = At(Backup("a", 0), 900) with { IsAfterDataLoss = true };
+        EtcdBackup[] backups = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), last with { Snapshot = last.Snapshot with { ClusterUid = "other" } }];
+
+        Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, _ => { }));
+    }
+
     [Theory]
     [InlineData("restored", "uid")]
     [InlineData("a", "accepted")]
