@@ -90,6 +90,15 @@ internal sealed record ClusterIdentity(string? Uid)
     public static ClusterIdentity Of(ScheduledBackup backup)
         => new(backup.Uid) { ClusterIds = [backup.ClusterId], UniqueValues = [backup.ClusterId] };
 
+    /// <summary>
+    /// Checks whether the UID in etcd's key is that of the running cluster. A cluster that was filled by hand from a snapshot of another
+    /// cluster has the other's key.
+    /// </summary>
+    /// <param name="caSha256">The fingerprint of the hosts' CA; null if unknown.</param>
+    /// <param name="recorded">The UIDs in the hosts' records and in the topology.</param>
+    public static bool IsOwnKey(string uid, string clusterId, string? caSha256, IEnumerable<string?> recorded)
+        => recorded.Contains(uid) || uid == ClusterUid.Derive(clusterId, caSha256);
+
     /// <summary>Decides whether something belongs to this cluster. No other code answers this question.</summary>
     public Ownership Owns(ClusterIdentity found)
     {
@@ -98,9 +107,14 @@ internal sealed record ClusterIdentity(string? Uid)
             return Uid == found.Uid ? Ownership.Ours : Ownership.Foreign;
         }
 
+        return HasSameIdAndCa(found) || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
+    }
+
+    /// <summary>This is also true for a cluster that got another UID because its data loss was accepted.</summary>
+    public bool HasSameIdAndCa(ClusterIdentity found)
+    {
         // The first backup of a cluster derives its UID from the ID and the CA, and cannot record it in the topology.
-        bool hasSameIdAndCa = (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))
+        return (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))
             || (found.Uid is not null && ClusterIds.Any(id => Cas.Any(ca => ClusterUid.Derive(id, ca) == found.Uid)));
-        return hasSameIdAndCa || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
     }
 }

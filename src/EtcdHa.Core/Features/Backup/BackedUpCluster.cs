@@ -31,10 +31,12 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
         string? id = view.Quorum.ClusterId ?? view.Quorum.Members.Select(m => m.Health?.ClusterId).OfType<string>().FirstOrDefault();
 
         // The topology comes last, because another cluster may have taken over its addresses.
+        ClusterRecord[] records = [.. hosts.SelectMany(host => host.Answer.Of(ClusterRecord.Query))];
+        string?[] known = [topology.ClusterUid, .. records.Select(record => record.Uid)];
         string[] recorded =
         [
-            .. hosts.SelectMany(host => host.Answer.Of(ClusterRecord.Query)).Where(r => r.ClusterId == id).Select(r => r.Uid),
-            .. keys.Values.Select(key => key.Uid).OfType<string>(),
+            .. records.Where(record => record.ClusterId == id).Select(record => record.Uid),
+            .. keys.Values.Select(key => key.Uid).OfType<string>().Where(key => ClusterIdentity.IsOwnKey(key, id!, caSha256, known)),
         ];
         string? uid = recorded.Contains(topology.ClusterUid) ? topology.ClusterUid
             : recorded.FirstOrDefault()

@@ -96,8 +96,7 @@ internal sealed partial class ClusterImporter(
             Name = known.Name,
             ClusterId = clusterId,
             ClusterUid = clusterId is null ? null
-                : await FindUidAsync(hosts, clusterId, isAnswering ? first : null, found, cancellationToken)
-                    ?? ClusterUid.Derive(clusterId, new PlacedCertificate(ca, default).Document?.Sha256),
+                : await FindUidAsync(hosts, clusterId, ca, isAnswering ? first : null, found, warnings, cancellationToken),
             Ssh = known.Ssh,
             ThroughSsh = known.ThroughSsh,
             CisHardening = known.CisHardening,
@@ -165,22 +164,39 @@ internal sealed partial class ClusterImporter(
     }
 
     // The hosts' records come first, because they survive the loss of the data.
-    private async Task<string?> FindUidAsync(
-        ClusterHosts hosts, string clusterId, FoundHost? answering, FoundHost[] found, CancellationToken cancellationToken)
+    private async Task<string> FindUidAsync(
+        ClusterHosts hosts, string clusterId, string ca, FoundHost? answering, FoundHost[] found, List<string> warnings,
+        CancellationToken cancellationToken)
     {
-        IReadOnlyList<ClusterRecord>[] records = await Task.WhenAll(found.Select(
+        IReadOnlyList<ClusterRecord>[] ofHosts = await Task.WhenAll(found.Select(
             async host => await (await hosts.OpenAsync(host.Via, cancellationToken)).QueryAsync(ClusterRecord.Query, cancellationToken)));
-        string? uid = records.SelectMany(host => host).Where(record => record.ClusterId == clusterId).MaxBy(r => r.Revision)?.Uid;
+        ClusterRecord[] records = [.. ofHosts.SelectMany(host => host)];
+        if (records.Where(record => record.ClusterId == clusterId).MaxBy(record => record.Revision) is { } current)
+        {
+            return current.Uid;
+        }
+
+        string? caSha256 = new PlacedCertificate(ca, default).Document?.Sha256;
         try
         {
-            uid ??= answering is null ? null : (await ReadUidAsync(hosts, answering.Via, answering.Files, cancellationToken)).Uid;
+            if (answering is not null && await ReadUidAsync(hosts, answering.Via, answering.Files, cancellationToken) is { Uid: { } key })
+            {
+                if (ClusterIdentity.IsOwnKey(key, clusterId, caSha256, [known.ClusterUid, .. records.Select(record => record.Uid)]))
+                {
+                    return key;
+                }
+
+                warnings.Add($"The data has the cluster UID {key}, but the hosts have no record of that cluster. EtcdHa treats them as a "
+                    + "copy, with a UID of its own. If they are the original cluster after a restore by hand, run "
+                    + $"Import-EtcdCluster -Refresh -SourceCluster {key} on the new topology before any other command.");
+            }
         }
         catch (EtcdClusterException)
         {
             // A user who may not read the key may not write it either, so the derived UID is the cluster's.
         }
 
-        return uid ?? (clusterId == known.ClusterId ? known.ClusterUid : null);
+        return (clusterId == known.ClusterId ? known.ClusterUid : null) ?? ClusterUid.Derive(clusterId, caSha256);
     }
 
     private static async Task<EtcdBackupScheduleSettings?> FindScheduleAsync(

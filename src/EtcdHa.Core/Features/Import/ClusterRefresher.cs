@@ -57,7 +57,7 @@ internal sealed class ClusterRefresher(
             given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
                 .OfType<PlacedCertificate>());
         await SurveyAsync(given.Members, cancellationToken);
-        _clusters = await ClustersAsync(cancellationToken);
+        _clusters = await ClustersAsync(known.Uid, cancellationToken);
         SurveyedCluster cluster = (_clusters.Length > 0
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, Hosts)) ?? throw NotFound();
@@ -209,7 +209,7 @@ internal sealed class ClusterRefresher(
         ];
     }
 
-    private async Task<SurveyedCluster[]> ClustersAsync(CancellationToken cancellationToken)
+    private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)
     {
         IGrouping<string, SurveyedHost>[] groups = [.. Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
         return await Task.WhenAll(groups.Select(async group =>
@@ -221,9 +221,11 @@ internal sealed class ClusterRefresher(
                 .Select(h => TryAsync(h, hosts => importer.CheckAsync(hosts, h.Via, h.Files, cancellationToken))));
             UidKey?[] keys = await Task.WhenAll(running.Where(_ => recorded is null)
                 .Select(h => TryAsync(h, hosts => importer.ReadUidAsync(hosts, h.Via, h.Files, cancellationToken))));
-            return new SurveyedCluster(
-                group.Key, recorded ?? MostCommon(keys.Select(key => key?.Uid)), [.. group],
-                (await health).Any(row => row?.HasQuorum == true));
+            string?[] known = [knownUid, SourceCluster, .. group.SelectMany(h => h.Records).Select(record => record.Uid)];
+            string? ca = MostCommon(group.Select(h => h.Identity.Cas is [var first, ..] ? first : null));
+            string? stored = MostCommon(
+                keys.Select(key => key?.Uid).OfType<string>().Where(uid => ClusterIdentity.IsOwnKey(uid, group.Key, ca, known)));
+            return new SurveyedCluster(group.Key, recorded ?? stored, [.. group], (await health).Any(row => row?.HasQuorum == true));
         }));
     }
 

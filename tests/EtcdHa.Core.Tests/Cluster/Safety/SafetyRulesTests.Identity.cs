@@ -229,6 +229,16 @@ public sealed partial class SafetyRulesTests
         Assert.Equal(expected, Facts(Prod, hosts).SeparateClusters.Count);
     }
 
+    [Fact]
+    public void A_key_identifies_a_cluster_only_if_it_was_derived_there_or_is_recorded()
+    {
+        string derived = ClusterUid.Derive("c", "ca");
+
+        Assert.True(ClusterIdentity.IsOwnKey(derived, "c", "ca", []));
+        Assert.True(ClusterIdentity.IsOwnKey(OwnUid, "c", "ca", [null, OwnUid]));
+        Assert.False(ClusterIdentity.IsOwnKey(derived, "b", "ca", [OwnUid]));
+    }
+
     private static EtcdBackup BackupOf(EtcdSnapshot snapshot, string uid)
         => new() { Path = "", Cluster = "", ClusterId = "c", ClusterUid = uid, Time = default, Source = "", Snapshot = snapshot };
 
