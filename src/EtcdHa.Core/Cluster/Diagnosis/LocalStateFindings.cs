@@ -49,8 +49,8 @@ internal static class LocalStateFindings
         }
     }
 
-    // Returns the cluster on the hosts if it may be this one: it has no UID, or has the same ID and CA, as after an accepted data loss.
-    private static ClusterIdentity? Unconfirmed(StatusFacts facts)
+    /// <summary>Returns the cluster on the hosts if it may be this one: it has no UID, or has had the same ID and CA.</summary>
+    public static ClusterIdentity? Unconfirmed(StatusFacts facts)
     {
         ClusterFacts cluster = facts.Cluster;
         if (!facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
@@ -58,8 +58,8 @@ internal static class LocalStateFindings
             return null;
         }
 
-        return cluster.Hosts.FirstOrDefault(h => h.ClusterId is not null && (cluster.OwnerOf(h) == Ownership.Unknown
-            || (h.ClusterId == cluster.ClusterId && cluster.TrustsStagedCa(h) == true)))?.Identity;
+        return cluster.Hosts.FirstOrDefault(h => h.ClusterId is not null
+            && (cluster.OwnerOf(h) == Ownership.Unknown || cluster.Identity.HasSameIdAndCa(h.Identity)))?.Identity;
     }
 
     private static string Evidence(string[] differences)

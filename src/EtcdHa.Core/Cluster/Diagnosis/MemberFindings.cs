@@ -54,6 +54,16 @@ internal static class MemberFindings
                 facts.View.Find(member) is null ? [commands.Refresh()] : Replace(advice, member, new Placeholder("new host")));
         }
 
+        if (facts.HoldsLostData(member))
+        {
+            return Finding(
+                MemberDataNewer, $"{status.Reason}; it has data that the running members have lost",
+                [
+                    Proposals.Manual($"Do not start {member} before the restore. Its data would be mixed with that of the others.", member),
+                    .. DiscardNewerData(advice, member),
+                ]);
+        }
+
         return status.State switch
         {
             EtcdMemberState.DataUnavailable => advice.Finding(
@@ -79,8 +89,7 @@ internal static class MemberFindings
                     Proposals.Manual(
                         $"Find out which data is correct. To keep the data of {member}, run Restore-EtcdCluster -Rollback "
                         + $"-ClusterName {CommandText.Argument($"{facts.Topology}")} -FromMember {member}.", member),
-                    .. Replace(advice, member, null).Select(p => p.If(DataIsUnwanted, $"If the data of {member} is not needed")
-                        with { DataLoss = $"the newer data of {member}, which is renamed and not deleted" }),
+                    .. DiscardNewerData(advice, member),
                 ]),
             EtcdMemberState.DataLost => Finding(MemberDataLost, status.Reason, Replace(advice, member, null)),
             _ => Finding(MemberNotInCluster, status.Reason, NotInCluster(advice, member, status.State)),
@@ -90,6 +99,12 @@ internal static class MemberFindings
         EtcdFinding Finding(EtcdFindingId id, string evidence, IEnumerable<Proposal> proposals)
             => advice.Finding(id, Warning, member.Name, evidence, facts.HasQuorum ? proposals : []);
     }
+
+    private static IEnumerable<Proposal> DiscardNewerData(Advice advice, EtcdMember member) => Replace(advice, member, null).Select(
+        replace => replace.If(DataIsUnwanted, $"If the data of {member} is not needed") with
+        {
+            DataLoss = $"the newer data of {member}, which is renamed and not deleted",
+        });
 
     // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.

@@ -202,13 +202,17 @@ internal sealed class Proposals(StatusFacts facts)
     };
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
-    public Proposal AcceptDataLoss() => new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
+    public Proposal AcceptDataLoss()
     {
-        Arguments = [("AcceptDataLoss", Topology.ToString())],
-        Request = new(Operate, Topology.Members) { WorksOnReadOnlyCluster = true },
-        IsPossible = Topology.Members.All(facts.CanChange),
-        DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
-    };
+        Proposal accept = new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
+        {
+            Arguments = [("AcceptDataLoss", Topology.ToString())],
+            Request = new(Operate, Topology.Members) { WorksOnReadOnlyCluster = true },
+            IsPossible = Topology.Members.All(facts.CanChange) && facts.Cluster.Members.All(host => facts.IsHealthy(host.Member)),
+            DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
+        };
+        return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
+    }
 
     /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
     public InspectedHost[] BlockingRestore() => facts.NeedsRollback ? []

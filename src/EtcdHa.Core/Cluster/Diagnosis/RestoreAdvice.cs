@@ -10,6 +10,8 @@ internal static class RestoreAdvice
     public const string FromMember = "FromMember";
     public const string SnapshotPath = "SnapshotPath";
 
+    private const long EmptyRevision = 1;
+
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
     public static IEnumerable<Proposal> Of(Advice advice)
     {
@@ -38,9 +40,11 @@ internal static class RestoreAdvice
         if (!advice.Commands.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
-            return Proposals.Manual(
+            Proposal replace = Proposals.Manual(
                 $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
+            return LocalStateFindings.Unconfirmed(facts) is null ? replace
+                : replace.If(EtcdActionCondition.ProblemPersists, "If the hosts run another cluster, and this one is gone");
         }
 
         if (facts.Cluster.Staged.Ca is null)
@@ -131,7 +135,7 @@ internal static class RestoreAdvice
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
                select new Source(OfMember(advice, key.Key), new(key.Value.Revision, $"the data of {key.Key}", null), null),
             .. from snapshot in facts.Snapshots
-               where facts.OwnerOf(snapshot) == Ownership.Ours
+               where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > EmptyRevision
                select new Source(OfSnapshot(advice, snapshot), snapshot.Revision, snapshot.Content.ConsistentIndex),
         ];
         return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];

@@ -167,7 +167,7 @@ internal sealed record StatusFacts
     public ClusterHistory History => Histories.GetValue(this, facts => facts.FindHistory());
 
     /// <summary>The evidence that the running cluster has lost data; null if there is none.</summary>
-    public DataLoss? DataLoss => HasQuorum && UidKeys.Count > 0 ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
+    public DataLoss? DataLoss => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
     public bool NeedsRollback => ServesSeparateClusters || DataLoss is not null;
@@ -228,6 +228,10 @@ internal sealed record StatusFacts
     public KnownRevision? RevisionOf(InspectedHost host) => !IsHealthy(host.Member) && DetailsOf(host.Member).Position is { } position
         ? new(position.Revision, $"the data of {host.Member}", host.ClusterId) { HasUidKey = DetailsOf(host.Member).HasUidKey }
         : null;
+
+    /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
+    public bool HoldsLostData(EtcdMember member) => DataLoss is { } loss && HostOf(member) is { } host && Cluster.HasOwnData(host)
+        && RevisionOf(host) is { } copy && (copy.Revision > loss.Revision || (copy.HasUidKey == true && !loss.HasOldData));
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);

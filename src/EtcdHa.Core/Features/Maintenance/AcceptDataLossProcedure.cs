@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
@@ -10,7 +12,9 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// not be compared with the new ones.
 /// </summary>
 /// <param name="clusterName">The name that the operator typed to confirm.</param>
-internal sealed class AcceptDataLossProcedure(ClusterContext context, string clusterName) : Procedure<EtcdMember>(context)
+/// <param name="backupFolders">Folders whose backups may be the only evidence of the loss.</param>
+internal sealed class AcceptDataLossProcedure(ClusterContext context, string clusterName, IReadOnlyList<string> backupFolders)
+    : Procedure<EtcdMember>(context)
 {
     public override bool WritesStagingFolder => false;
 
@@ -37,7 +41,8 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
     };
 
     /// <returns>A healthy member.</returns>
-    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>MemberListUnavailable</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>MemberListUnavailable</c>,
+    /// <c>DataLossMemberDown</c>, <c>DataLossNotFound</c>.</exception>
     protected override async Task<EtcdMember> ObserveAsync(CancellationToken cancellationToken)
     {
         if (clusterName != Topology.ToString())
@@ -46,8 +51,22 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
         }
 
         ClusterView view = await Context.ObserveAsync([], cancellationToken);
-        return view.Endpoint is { } endpoint && view.Quorum.ClusterId == Topology.ClusterId ? endpoint
-            : throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, "the cluster has no quorum") { Subject = Topology };
+        if (view.Endpoint is not { } endpoint || view.Quorum.ClusterId != Topology.ClusterId)
+        {
+            throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, "the cluster has no quorum") { Subject = Topology };
+        }
+
+        ClusterFacts facts = Context.Guard!.Facts;
+        if (facts.Members.FirstOrDefault(host => view.Find(host.Member) is not { } entry || !ClusterView.IsHealthy(entry)) is { } down)
+        {
+            throw new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
+        }
+
+        ClusterHistory history = facts.History.With(backupFolders.SelectMany(BackupFiles.FindIn));
+        IReadOnlyDictionary<EtcdMember, UidKey> keys =
+            await UidKey.ReadAllAsync(Context.Etcd, view.Quorum, Context.Events.Warning, cancellationToken);
+        return history.LossOf(Topology.ClusterId, keys) is not null ? endpoint
+            : throw new EtcdClusterException(EtcdError.DataLossNotFound, Topology) { Subject = Topology };
     }
 
     private async Task ReplaceUidAsync(EtcdMember endpoint, CancellationToken cancellationToken)

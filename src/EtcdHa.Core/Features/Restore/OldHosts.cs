@@ -76,6 +76,12 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         InspectedHost? host = await overSsh;
         await context.Hosts.CloseAsync(ByAddress(old));
         Ownership owner = host is null ? Ownership.Unknown : cluster.Owns(host.Identity);
+        if (owner == Ownership.Foreign && cluster.HasSameIdAndCa(host!.Identity))
+        {
+            // The cluster has got a new UID since the topology was written, and still serves the same clients.
+            owner = Ownership.Unknown;
+        }
+
         if (responds && owner != Ownership.Foreign)
         {
             return State.Running;

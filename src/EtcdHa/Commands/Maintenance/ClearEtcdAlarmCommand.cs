@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Maintenance;
+using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -31,6 +32,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 {
+    private string[] _backupFolders = [];
+
     /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
     [Parameter]
     public SwitchParameter Recover { get; set; }
@@ -42,6 +45,13 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
     [Parameter, ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[]? AcceptDataLoss { get; set; }
+
+    /// <summary>
+    /// With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging
+    /// folder or these backups show it.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
+    public string[] BackupPath { get; set; } = [];
 
     /// <summary>
     /// The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older
@@ -71,7 +81,10 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
     private protected override OperationSettings Limits
         => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
+    private protected override void Collect()
+        => _backupFolders = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
+
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name))
+        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name), _backupFolders)
             : new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
 }

@@ -140,6 +140,39 @@ public sealed class DataLossFindingTests
         Assert.DoesNotContain(ClusterStatus.Of(ModelFacts.Of(new([reused, reused, reused]))).NextSteps, step => step.Cmdlet.Length > 0);
     }
 
+    [Fact]
+    public void A_stopped_member_that_has_the_lost_data_is_not_started_and_the_loss_cannot_be_accepted_yet()
+    {
+        StatusFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
+
+        Assert.Equal("infra0", steps[0].Parameters["FromMember"]);
+        Assert.Equal(["Restore-EtcdCluster", "Repair-EtcdMember"], steps.Select(step => step.Cmdlet).Where(name => name.Length > 0).Distinct());
+        Assert.NotEmpty(steps.Single(step => step.Cmdlet == "Repair-EtcdMember").DataLoss);
+    }
+
+    [Fact]
+    public void A_snapshot_without_any_write_is_not_advised()
+        => Assert.DoesNotContain("empty.db", Sources(Emptied(Healthy, 1) with { Snapshots = [new(Snapshot("empty.db", 1) with { ClusterUid = null }, Backup("empty.db", 1))] }));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_topology_from_before_an_accepted_loss_is_refreshed_and_not_restored_on_new_hosts(bool wasRestoredSince)
+    {
+        string old = Healthy.Topology.ClusterId!;
+        ModelHost member = wasRestoredSince ? Up with { Data = Data.Older } : Up;
+        StatusFacts facts = ModelFacts.Of(
+            new([member, member, member]), host => host with { Records = [new(host.ClusterId!, ModelFacts.OtherUid, 2), new(old, ModelFacts.OtherUid, 2)] });
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
+
+        Assert.Equal(ModelFacts.OtherUid, status.NextSteps[0].Parameters["SourceCluster"]);
+        Assert.DoesNotContain(status.NextSteps, step => step.Condition == EtcdActionCondition.None);
+        Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
+    }
+
     private static StatusFacts Emptied(StatusFacts facts, long revision)
         => facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
 
