@@ -13,8 +13,21 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     /// </summary>
     public const int Kept = 3;
 
+    private const string AfterLoss = "-after-data-loss.db";
+
     /// <summary>Returns the paths of the fully downloaded etcd snapshots in the staging folder, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
+
+    /// <summary>Returns the snapshots that are not marked with <see cref="MarkAfterLoss"/>, newest first.</summary>
+    public IEnumerable<string> WithoutLoss() => List().Where(path => !path.EndsWith(AfterLoss, StringComparison.Ordinal));
+
+    /// <summary>Renames a snapshot that lacks data which the cluster had before, and returns the new path.</summary>
+    public static string MarkAfterLoss(string path)
+    {
+        string marked = Path.ChangeExtension(path, null) + AfterLoss;
+        FileRetry.Move(path, marked, overwrite: true);
+        return marked;
+    }
 
     /// <summary>
     /// Returns the path in the staging folder at which to save a new etcd snapshot. Also writes a .gitignore file, so that git ignores the
@@ -43,6 +56,6 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
 
     private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
 
-    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-data-loss)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Name();
 }

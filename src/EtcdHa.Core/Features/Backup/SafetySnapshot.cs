@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
 
@@ -36,8 +38,12 @@ internal static class SafetySnapshot
             throw new EtcdClusterException(EtcdError.SnapshotCorrupt, source, damage);
         }
 
+        // An earlier snapshot may be the best copy of data that the cluster has lost.
+        Dictionary<EtcdMember, UidKey> content = new() { [source] = new(saved.ClusterUid, DataPosition.Of(saved).Revision) };
+        bool isAfterLoss = context.Guard?.Facts.History.LossOf(rows.First(row => row.Member == source).ClusterId, content) is not null;
+        path = isAfterLoss ? SafetySnapshots.MarkAfterLoss(path) : path;
         context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
-        foreach (string old in snapshots.Prune(path, keep))
+        foreach (string old in isAfterLoss ? [] : snapshots.Prune(path, keep))
         {
             context.Events.Verbose($"{old}: {EtcdChange.Removed}");
         }

@@ -13,6 +13,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Status;
@@ -98,7 +99,7 @@ internal sealed class StatusQuery : IAsyncDisposable
             });
         cancellationToken.ThrowIfCancellationRequested();
         HashSet<string> awaiting = [.. (await local).Where(row => row.HasHandshakeTimedOut).Select(row => row.Member!.Name)];
-        return new(view, await history)
+        StatusFacts facts = new(view, await history)
         {
             AreHostsSkipped = _options.SkipsHosts,
             IsThroughSsh = Route != EtcdRoute.Direct,
@@ -117,6 +118,8 @@ internal sealed class StatusQuery : IAsyncDisposable
             BackupFolder = _options.BackupFolder,
             Snapshots = _options.Snapshots,
         };
+        bool mayNeedRestore = facts.DataLoss is not null || (!facts.HasQuorum && facts.OwnHosts.Any());
+        return !mayNeedRestore ? facts : await OrAsync(Task.Run(() => WithSafetySnapshot(facts, limit.Token), limit.Token), _ => facts);
     }
 
     public async ValueTask DisposeAsync()
@@ -136,6 +139,18 @@ internal sealed class StatusQuery : IAsyncDisposable
         {
             return substitute(e);
         }
+    }
+
+    // A snapshot from before a risky change can be newer than every backup. Reading it takes time, so it is read only for a restore.
+    private StatusFacts WithSafetySnapshot(StatusFacts facts, CancellationToken cancellationToken)
+    {
+        SavedSnapshot? best = new StagingFolder(_stagingPath).Snapshots.WithoutLoss()
+            .Select(path => new SavedSnapshot(SnapshotVerifier.Read(path, cancellationToken)))
+            .Where(snapshot => snapshot.Content.Integrity == EtcdSnapshotIntegrity.Verified && facts.OwnerOf(snapshot) == Ownership.Ours)
+            .MaxBy(snapshot => facts.History.RankOf(snapshot.Revision));
+        bool isBest = best is not null && facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours)
+            .All(other => facts.History.RankOf(other.Revision).CompareTo(facts.History.RankOf(best.Revision)) < 0);
+        return isBest ? facts with { Snapshots = [.. facts.Snapshots, best!] } : facts;
     }
 
     private EtcdClusterClient NewClient() => NewClient(Route);

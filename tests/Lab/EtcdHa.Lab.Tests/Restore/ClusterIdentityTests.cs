@@ -54,5 +54,57 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         Assert.Equal(EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);
     }
 
+    [LabFact]
+    public void A_cluster_that_was_filled_by_hand_from_the_snapshot_of_another_keeps_a_UID_of_its_own()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        string root = clusters.Reset();
+        using var prod = OperatorFolder.Build(root + "/prod", $"p0={hosts[1].Address}");
+        using var test = OperatorFolder.Create(root + "/test", $"t0={hosts[0].Address}");
+        test.Succeed(OperatorFolder.GuideSteps);
+        string snapshot = prod.Succeed("(T | Backup-EtcdCluster ../backups).Path").As<string>().Single();
+        hosts[0].Root($"""
+            echo {Convert.ToBase64String(File.ReadAllBytes(snapshot))} | base64 -d > /var/lib/etcd/s.db
+            podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/s.db --data-dir /var/lib/etcd/new --name t0 --bump-revision 1000 \
+                --mark-compacted --initial-cluster t0=https://{hosts[0].Address}:2380 --initial-advertise-peer-urls https://{hosts[0].Address}:2380
+            """);
+        MemberData.WhileStopped([hosts[0]], "cd /var/lib/etcd; rm -r member; mv new/member .; rm -r new s.db");
+        hosts[0].Ctl("for try in $(seq 200); do ctl put test 1 && exit; sleep 0.3; done; exit 1");
+
+        using var imported = OperatorFolder.Import(root + "/imported");
+        imported.Succeed("$null = T | Import-EtcdCluster -Refresh; T | Backup-EtcdCluster ../backups");
+
+        Assert.Contains($"-SourceCluster {Uid(prod)}", imported.ImportWarnings, StringComparison.Ordinal);
+        Assert.NotEqual(Uid(prod), Uid(imported));
+        Assert.DoesNotContain(Status(prod, "-BackupPath ../backups").Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
+    }
+
+    [LabFact]
+    public void A_safety_snapshot_survives_a_data_loss_and_is_advised_and_a_loss_is_accepted_only_while_there_is_one()
+    {
+        LabHost[] hosts = [.. LabEnvironment.Hosts()];
+        using var folder = OperatorFolder.BuildByGuide(clusters.Reset());
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        hosts[0].Ctl("ctl put kept yes");
+        Repair();
+        string snapshot = Directory.GetFiles(folder.Staging, "snapshot-*.db").Single();
+        Assert.Equal("DataLossNotFound", folder.ErrorOf("T | Clear-EtcdAlarm -AcceptDataLoss \"$(T)\" -BackupPath ./backups"));
+
+        // Three later snapshots would be enough to push the first one out.
+        File.Copy(snapshot, $"{folder.Staging}/snapshot-20990101T000000Z.db");
+        File.Copy(snapshot, $"{folder.Staging}/snapshot-20990102T000000Z.db");
+        MemberData.StartEmpty(hosts);
+        Repair();
+
+        Assert.True(File.Exists(snapshot));
+        folder.Succeed(Status(folder, "-BackupPath ./backups").NextSteps[0].Command);
+        Assert.All(hosts, host => Assert.Equal("yes", host.Kept()));
+
+        void Repair() => folder.Succeed("T | Stop-EtcdMember -Member infra2; T | Repair-EtcdMember -Member infra2");
+    }
+
+    private static EtcdClusterStatus Status(OperatorFolder folder, string options)
+        => folder.Succeed($"T | Get-EtcdCluster {options}").As<EtcdClusterStatus>().Single();
+
     private static string Uid(OperatorFolder folder) => folder.Succeed("(T).ClusterUid").As<string>().Single();
 }
