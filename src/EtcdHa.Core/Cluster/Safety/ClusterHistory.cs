@@ -98,7 +98,7 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
     {
         ClusterHistory history = !IsRevisionReset(clusterId) ? this
             : this with { Revisions = [.. Revisions.Where(known => known.ClusterId == clusterId)] };
-        KnownRevision? withKey = history.Revisions.Where(known => known.HasUidKey == true).MaxBy(known => known.Revision);
+        KnownRevision? withKey = history.Revisions.FirstOrDefault(known => known.HasUidKey == true);
         string? hadKey = members.Where(m => HasKey(m.Value)).Select(m => $"the member {m.Key}").FirstOrDefault()
             ?? (AwaitsKey(clusterId) ? null : withKey?.Source);
         DataLoss[] losses = [.. members.Values.Select(member => history.LossOf(clusterId, member, hadKey)).OfType<DataLoss>()];

@@ -107,12 +107,12 @@ public sealed partial class SafetyRulesTests
         => Assert.True(HistoryOf(new ClusterRecord("c", OwnUid, 20)).IsAfterLoss(new(20, "keyless", "c") { HasUidKey = false }));
 
     [Fact]
-    public void The_evidence_of_a_missing_key_is_a_member_with_the_key_or_else_the_newest_copy_with_it()
+    public void The_evidence_of_a_missing_key_is_a_member_with_the_key_or_else_a_record()
     {
-        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20)).With([new KnownRevision(25, "the backup", "c") { HasUidKey = true }]);
+        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20));
 
         Assert.Contains("the member infra0", Loss(history, "25k 30 30")!.Evidence, StringComparison.Ordinal);
-        Assert.Contains("the backup", Loss(history, "30 30 30")!.Evidence, StringComparison.Ordinal);
+        Assert.Contains("the record of infra0", Loss(history, "30 30 30")!.Evidence, StringComparison.Ordinal);
     }
 
     [Theory]
