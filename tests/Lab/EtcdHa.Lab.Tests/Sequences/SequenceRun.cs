@@ -341,6 +341,10 @@ internal sealed partial class SequenceRun : IDisposable
                 : Directory.Exists(snapshot) ? _backups.BestInFolder
                 : _backups.IsOwn(snapshot) ? Observer.RevisionOfSnapshot(snapshot) : 0;
             bool isAdvised = step.Name is Step.Advice or Step.Recover;
+
+            // A drill's backup has the same keys as the original's, so the data alone would not show this mistake.
+            ViolationException.ThrowIf(
+                isAdvised && File.Exists(snapshot) && !_backups.IsOwn(snapshot), "g", $"the advice restored {snapshot}, which is not the cluster's");
             _data.RestoreStarted(isAdvised ? Math.Max(chosen, best) : chosen, before);
             _faults.DestroyOnReturn(text.Contains("-SingleMember", StringComparison.Ordinal) && unreachable.Length > members / 2 ? unreachable : []);
         }
