@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
@@ -52,7 +53,9 @@ internal sealed class ClusterFactsReader(
     public async Task<ClusterFacts> WithHistoryAsync(ClusterFacts facts, CancellationToken cancellationToken) => facts with
     {
         HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
-        UnlistedMembers = facts.RunningClusterId is null ? await FindUnlistedMembersAsync(facts, cancellationToken) : [],
+        UnlistedMembers = facts.RunningClusterId is null || facts.IsMemberListOutdated
+            ? await FindUnlistedMembersAsync(facts, cancellationToken)
+            : [],
     };
 
     private StagedFacts ReadStagingFolder(EtcdTopology? staged)
@@ -95,13 +98,21 @@ internal sealed class ClusterFactsReader(
         await using EtcdClusterClient health = newHealth();
         try
         {
-            EtcdEndpointHealth? endpoint = (await health.CheckAsync(running, cancellationToken))
-                .Where(row => row is { HasQuorum: true, ClusterId: not null })
-                .MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
+            EtcdEndpointHealth[] serving =
+                [.. (await health.CheckAsync(running, cancellationToken)).Where(row => row is { HasQuorum: true, ClusterId: not null })];
+            EtcdEndpointHealth? endpoint = serving.MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
             IReadOnlyList<EtcdClusterMember>? list = endpoint is not null && endpoint.ClusterId == facts.ClusterId
                 ? await health.MembersAsync(running, endpoint.Member!, cancellationToken)
                 : null;
-            return facts with { RunningClusterId = endpoint?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
+
+            // Only a rollback may proceed with a member list that is outdated.
+            EtcdMember[] keyed = request is { RollsBack: true } && list is not null ? [.. serving.Select(row => row.Member!)] : [];
+            return facts with
+            {
+                RunningClusterId = endpoint?.ClusterId,
+                MemberList = list is { Count: > 0 } ? list : null,
+                UidKeys = await UidKey.ReadAllAsync(health, running, keyed, _ => { }, cancellationToken),
+            };
         }
         catch (EtcdCertificateException)
         {

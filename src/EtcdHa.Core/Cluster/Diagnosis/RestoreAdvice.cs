@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -45,6 +46,15 @@ internal static class RestoreAdvice
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
             return LocalStateFindings.Unconfirmed(facts) is null ? replace
                 : replace.If(EtcdActionCondition.ProblemPersists, "If the hosts run another cluster, and this one is gone");
+        }
+
+        // A restore needs a running kubelet, but that would start the member.
+        if (facts.OwnHosts.FirstOrDefault(h => h.Etcd is { IsKubeletRunning: false, Manifest: not null } && facts.HoldsLostData(h.Member))
+            is { } survivor)
+        {
+            return Proposals.Manual(
+                $"On {survivor.Member}, run 'mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath} && systemctl start kubelet', "
+                + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", survivor.Member);
         }
 
         if (facts.Cluster.Staged.Ca is null)

@@ -98,7 +98,7 @@ internal sealed record StatusFacts
     public ClusterView View { get; }
 
     /// <summary>The facts in the form in which the <see cref="SafetyRules"/> evaluate them.</summary>
-    public ClusterFacts Cluster { get; }
+    public ClusterFacts Cluster { get; init; }
 
     /// <summary>The ID of the cluster that has a quorum at the members' addresses; null if no cluster has.</summary>
     public string? RespondingClusterId { get; }
@@ -157,8 +157,8 @@ internal sealed record StatusFacts
     /// <summary>The undamaged snapshots on the workstation, of any cluster.</summary>
     public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
 
-    /// <summary>The UID key and the revision of each healthy voter. They were read after all other facts.</summary>
-    public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get; init; } = new Dictionary<EtcdMember, UidKey>();
+    /// <inheritdoc cref="ClusterFacts.UidKeys"/>
+    public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get => Cluster.UidKeys; init => Cluster = Cluster with { UidKeys = value }; }
 
     /// <summary>Why a healthy voter is missing from <see cref="UidKeys"/>; null if none is.</summary>
     public string? UidKeyError { get; init; }

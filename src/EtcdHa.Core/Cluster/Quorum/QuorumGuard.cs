@@ -186,8 +186,10 @@ internal sealed class QuorumGuard(
     /// <returns>The state of the cluster that was checked.</returns>
     public async Task<ClusterView> RequireStoppableForRestoreAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
-        var stop = new Disruption(EtcdQuorumStep.Stop, members);
         ClusterView view = await _observer.ObserveAsync(members, cancellationToken);
+
+        // A host on which no etcd runs needs no kubelet to stop it.
+        var stop = new Disruption(EtcdQuorumStep.Stop, [.. members.Where(m => view.Hosts.GetValueOrDefault(m.Name)?.All.Count != 0)]);
         EtcdQuorumDecision decision = QuorumRule.Decide(stop, view, TimeSpan.Zero);
         return decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses
             ? throw QuorumAtRisk(stop, decision)

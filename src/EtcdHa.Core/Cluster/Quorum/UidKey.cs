@@ -28,16 +28,23 @@ internal sealed record UidKey(string? Uid, long Revision)
 
     /// <summary>Reads the key from each healthy voter.</summary>
     /// <param name="failed">Receives the error of each member that is left out of the result.</param>
-    public static async Task<IReadOnlyDictionary<EtcdMember, UidKey>> ReadAllAsync(
+    public static Task<IReadOnlyDictionary<EtcdMember, UidKey>> ReadAllAsync(
         IEtcdClusterClient etcd, EtcdQuorum quorum, Action<string> failed, CancellationToken cancellationToken)
     {
         EtcdMember[] voters =
             [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Member).OfType<EtcdMember>()];
+        return ReadAllAsync(etcd, quorum.Topology, voters, failed, cancellationToken);
+    }
+
+    /// <param name="failed">Receives the error of each member that is left out of the result.</param>
+    public static async Task<IReadOnlyDictionary<EtcdMember, UidKey>> ReadAllAsync(
+        IEtcdClusterClient etcd, EtcdTopology topology, EtcdMember[] voters, Action<string> failed, CancellationToken cancellationToken)
+    {
         UidKey?[] keys = await Task.WhenAll(voters.Select(async member =>
         {
             try
             {
-                return await etcd.CallAsync(quorum.Topology, member, Read(needsQuorum: true), cancellationToken);
+                return await etcd.CallAsync(topology, member, Read(needsQuorum: true), cancellationToken);
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using EtcdHa.Core.Cluster.Etcd;
@@ -80,13 +81,25 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>The running cluster's member list; null without a quorum.</summary>
     public IReadOnlyList<EtcdClusterMember>? MemberList { get; init; }
 
+    /// <summary>The UID key and the revision of the healthy voters, read after all other facts; empty if they were not read.</summary>
+    public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get; init; } = ImmutableDictionary<EtcdMember, UidKey>.Empty;
+
+    /// <summary>
+    /// Whether the member list is part of data that went back in time. Members that start empty get the list from their manifests, so it
+    /// can lack the member that still has the data. False if most of the listed members are not in the topology, because a restore would
+    /// leave them running.
+    /// </summary>
+    public bool IsMemberListOutdated => MemberList is not null && UidKeys.Count > 0
+        && QuorumRule.IsMajority(Topology.Members.Count(member => EntryAt(member) is not null), MemberList.Count)
+        && History.LossOf(RunningClusterId, UidKeys) is not null;
+
     /// <summary>Whether the cluster has had a quorum in the past, according to the etcd database of at least one member.</summary>
     public bool HasCommittedData { get; init; }
 
     /// <summary>
     /// The members of this cluster that are missing from the topology. Each entry contains a member's name and URL, in the form
     /// <c>name at URL</c>. A member is included if it is running or has this cluster's data. This property is filled only if etcd's own
-    /// member list could not be read.
+    /// member list could not be read or is outdated.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 

@@ -44,8 +44,8 @@ internal static class FreshnessRule
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
     }
 
-    /// <summary>Returns every difference between etcd's member list and the topology; empty if the list is unknown.</summary>
-    public static IEnumerable<string> MemberDifferences(ClusterFacts facts) =>
+    /// <summary>Returns every difference between etcd's member list and the topology; empty if the list is unknown or outdated.</summary>
+    public static IEnumerable<string> MemberDifferences(ClusterFacts facts) => facts.IsMemberListOutdated ? [] :
     [
         .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m) ?? Removed(facts, m)).OfType<string>(),
         .. (facts.MemberList ?? []).Where(entry => facts.Topology.Members.All(m => facts.EntryAt(m) != entry && m.Name != entry.Name))
@@ -56,7 +56,7 @@ internal static class FreshnessRule
     public static IEnumerable<string> IdentityDifferences(ClusterFacts facts) => NewerClusterId(facts) is { } newer ? [newer] :
     [
         .. Unlisted(facts), .. Ca(facts, Install),
-        .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
+        .. facts.IsMemberListOutdated ? [] : facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
     ];
 
     /// <summary>Returns the certificates, settings and versions that are newer on the hosts than on the workstation.</summary>

@@ -62,7 +62,7 @@ internal sealed class ClusterRefresher(
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, Hosts)) ?? throw NotFound();
         string id = cluster.Id;
-        IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
+        IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(cluster, cancellationToken);
         await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
 
         (EtcdMember Member, SurveyedHost? Host)[] members = [.. entries.Select(e => (Member(e, entries, HostOf(e, id)), HostOf(e, id)))];
@@ -179,8 +179,9 @@ internal sealed class ClusterRefresher(
     }
 
     // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
-    private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
     {
+        string id = cluster.Id;
         IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(HostsOfCluster(id));
         await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
         configured = ConfiguredMembers(HostsOfCluster(id));
@@ -192,6 +193,15 @@ internal sealed class ClusterRefresher(
             .MaxBy(g => g.Count())?.First() is not { } listed)
         {
             _warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
+            return configured;
+        }
+
+        // See ClusterFacts.IsMemberListOutdated.
+        int common = listed.Count(entry => configured.Any(known => known.PeerUrls[0] == entry.PeerUrls[0]));
+        bool differs = common < Math.Max(listed.Count, configured.Count);
+        if (differs && QuorumRule.IsMajority(common, listed.Count) && await HasLostDataAsync(cluster, cancellationToken))
+        {
+            _warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
             return configured;
         }
 
@@ -207,6 +217,22 @@ internal sealed class ClusterRefresher(
         [
             .. named.Where(e => e.Name.Length > 0).OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count()),
         ];
+    }
+
+    private async Task<bool> HasLostDataAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
+    {
+        SurveyedHost[] hosts = HostsOfCluster(cluster.Id);
+        Dictionary<EtcdMember, UidKey> keys = [];
+        foreach (SurveyedHost host in hosts.Where(h => h.IsEtcdRunning))
+        {
+            if (await TryAsync(host, session => importer.ReadUidAsync(session, host.Via, host.Files, cancellationToken)) is { } key)
+            {
+                keys[host.Via] = key;
+            }
+        }
+
+        ClusterHistory history = new ClusterHistory(new(cluster.Uid)).With("a host", hosts.SelectMany(host => host.Records));
+        return history.LossOf(cluster.Id, keys) is not null;
     }
 
     private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)

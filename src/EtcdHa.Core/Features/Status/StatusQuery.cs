@@ -118,6 +118,11 @@ internal sealed class StatusQuery : IAsyncDisposable
             BackupFolder = _options.BackupFolder,
             Snapshots = _options.Snapshots,
         };
+        if (facts.Cluster.IsMemberListOutdated)
+        {
+            facts = facts with { Cluster = await OrAsync(reader.WithHistoryAsync(facts.Cluster, limit.Token), _ => facts.Cluster) };
+        }
+
         bool mayNeedRestore = facts.DataLoss is not null || (!facts.HasQuorum && facts.OwnHosts.Any());
         return !mayNeedRestore ? facts : await OrAsync(Task.Run(() => WithSafetySnapshot(facts, limit.Token), limit.Token), _ => facts);
     }

@@ -140,6 +140,24 @@ public sealed partial class SafetyRulesTests
     public void A_cluster_ID_without_a_record_does_not_wait_for_its_key()
         => Assert.NotNull(Loss(HistoryOf(new ClusterRecord("b", OwnUid, 20)), "900"));
 
+    [Theory]
+    [InlineData(1, true, null)]
+    [InlineData(1, false, "LocalStateStale")]
+    [InlineData(2, true, "LocalStateStale")] // The two unlisted members would go on serving.
+    public void A_rollback_keeps_the_topology_if_an_empty_bootstrap_has_brought_back_an_old_member_list(int moved, bool isLost, string? expected)
+    {
+        ClusterFacts facts = WithQuorum(Facts(Prod));
+        facts = facts with
+        {
+            Hosts = [.. facts.Hosts.Select(host => host with { Records = [new("c", OwnUid, 20)] })],
+            MemberList = [.. facts.MemberList!.Select((entry, i) => i < moved ? entry with { PeerUrls = [$"https://10.0.1.{i}:2380"] } : entry)],
+            UidKeys = new Dictionary<EtcdMember, UidKey> { [Prod.Members[2]] = new(isLost ? null : OwnUid, 30) },
+        };
+
+        Assert.Equal(expected, SafetyRules.Refusal(facts, new(ClusterOperation.Restore, Prod.Members) { RollsBack = true })?.ErrorId);
+        Assert.Equal(expected is null, !FreshnessRule.IdentityDifferences(facts).Any());
+    }
+
     private static ClusterHistory HistoryOf(params ClusterRecord[] records) => new ClusterHistory(new(OwnUid)).With("infra0", records);
 
     private static DataLoss? Loss(ClusterHistory history, string members) => history.LossOf("c", members.Split(' ').Zip(Three.Members)

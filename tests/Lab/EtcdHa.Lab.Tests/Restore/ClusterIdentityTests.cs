@@ -103,6 +103,28 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         void Repair() => folder.Succeed("T | Stop-EtcdMember -Member infra2; T | Repair-EtcdMember -Member infra2");
     }
 
+    // Shortened from seed 729820129 of the sequence test.
+    [LabFact]
+    public void A_survivor_that_the_member_list_of_an_empty_bootstrap_lacks_is_the_source_of_the_advised_restore()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        using var folder = OperatorFolder.BuildByGuide(clusters.Reset());
+        using OperatorFolder colleague = folder.Copy("-colleague");
+        folder.Succeed($"T | Stop-EtcdMember -Member infra0; T | Repair-EtcdMember -Member infra0 -Address {hosts[3].Address}");
+        hosts[3].Ctl("ctl put kept yes");
+        hosts[3].Root("systemctl stop kubelet; pkill -x etcd; while pgrep -x etcd; do sleep 0.1; done");
+        MemberData.StartEmpty(hosts[1], hosts[2]);
+
+        hosts[3].Root(Status(folder, "").NextSteps[0].Description.Split('\'')[1]);
+        string advice = Status(folder, "").NextSteps[0].Command;
+        colleague.Succeed(Status(colleague, "").NextSteps[0].Command);
+        folder.Succeed(advice);
+
+        Assert.Contains("-FromMember infra0", advice, StringComparison.Ordinal);
+        Assert.Contains(hosts[3].Address, File.ReadAllText(colleague.TopologyFile), StringComparison.Ordinal);
+        Assert.All(hosts.Take(1..4), host => Assert.Equal("yes", host.Kept()));
+    }
+
     private static EtcdClusterStatus Status(OperatorFolder folder, string options)
         => folder.Succeed($"T | Get-EtcdCluster {options}").As<EtcdClusterStatus>().Single();
 
