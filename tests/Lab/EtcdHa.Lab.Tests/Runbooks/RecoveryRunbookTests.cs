@@ -145,7 +145,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         Succeed("Backup-EtcdCluster ./drill/etcd.yaml ./other/snapshot.db");
 
         runbook.RunToEnd();
-        Assert.Equal("SnapshotRejected", ErrorOf(
+        Assert.Equal("RestoreSourceForeign", ErrorOf(
             $"Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./other/snapshot.db -ClusterName prod -CopyName second -Address infra0={Spare.Address} -WhatIf"));
         Assert.Equal(before, Original());
         RequireCluster(Members, kept: "after-backup");
