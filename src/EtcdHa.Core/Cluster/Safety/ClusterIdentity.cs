@@ -94,10 +94,10 @@ internal sealed record ClusterIdentity(string? Uid)
     /// Checks whether the UID in etcd's key is that of the running cluster. A cluster that was filled by hand from a snapshot of another
     /// cluster has the other's key.
     /// </summary>
-    /// <param name="caSha256">The fingerprint of the hosts' CA; null if unknown.</param>
+    /// <param name="caSha256">The fingerprint of the hosts' CA. Without it, the key is the only evidence, and counts.</param>
     /// <param name="recorded">The UIDs in the hosts' records and in the topology.</param>
     public static bool IsOwnKey(string uid, string clusterId, string? caSha256, IEnumerable<string?> recorded)
-        => recorded.Contains(uid) || uid == ClusterUid.Derive(clusterId, caSha256);
+        => recorded.Contains(uid) || caSha256 is null || uid == ClusterUid.Derive(clusterId, caSha256);
 
     /// <summary>Decides whether something belongs to this cluster. No other code answers this question.</summary>
     public Ownership Owns(ClusterIdentity found)
@@ -110,7 +110,7 @@ internal sealed record ClusterIdentity(string? Uid)
         return HasSameIdAndCa(found) || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
     }
 
-    /// <summary>This is also true for a cluster that got another UID because its data loss was accepted.</summary>
+    /// <summary>Checks for a common cluster ID and CA. A cluster keeps both when an accepted data loss changes its UID.</summary>
     public bool HasSameIdAndCa(ClusterIdentity found)
     {
         // The first backup of a cluster derives its UID from the ID and the CA, and cannot record it in the topology.

@@ -315,7 +315,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         BackedUpCluster cluster, EtcdQuorumMember[] order, string folder, CancellationToken cancellationToken)
     {
         ClusterView view = cluster.View;
-        if (cluster is { Loss: null, Id: { } id })
+
+        // Another UID in the key may be the one that other operators use. Only a command that also writes the hosts' records replaces it.
+        bool hasOtherKey = cluster.Keys.Values.Any(key => key.Uid is not null && !cluster.History.HasKey(key));
+        if (cluster is { Loss: null, Id: { } id } && !hasOtherKey)
         {
             await ClusterRecorder.RecordInEtcdAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
         }

@@ -74,7 +74,10 @@ describe() { # FILE
 check_for_loss() {
     cluster_uid=- recorded= reset= highest=0 had_key= lost_before= lost_with_key=0
     [ ! -f "$cluster_records/$cluster" ] || read -r cluster_uid recorded reset < "$cluster_records/$cluster" || :
-    [ "$cluster_uid" != - ] || cluster_uid=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}') || cluster_uid=-
+    if [ "$cluster_uid" = - ] && stored=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}'); then
+        # A restore by hand can bring the key of another cluster, which the host's other records do not have.
+        if grep -qs "^$stored " "$cluster_records"/* || ! grep -qs . "$cluster_records"/*; then cluster_uid=$stored; fi
+    fi
     for old in "$cluster"-*.db; do
         describe "$old" || continue
         if [ "$is_lost" = true ]; then
@@ -94,7 +97,7 @@ check_for_loss() {
         # After a restore, the record has the revision 0 until the key has been written.
         [ "$recorded" = 0 ] || had_key=yes
     done
-    # The first read is linearizable.
+    # Only a linearizable read shows that this member is up to date.
     if [ "$leader" = 0 ] || ! stored=$(stored_uid); then
         leader=0
         stored=$(stored_uid --consistency=s) || stored=$cluster_uid
@@ -163,7 +166,7 @@ sync -- .
 [ $lost = false ] ||
     end 0 "saved $name, but the member has lost data; no backup is deleted, and this one is not copied; run Get-EtcdCluster"
 [ "$cluster_uid" != - ] ||
-    end 1 "saved $name, but neither this host nor etcd has the cluster's UID; no backup is deleted or copied; run Get-EtcdCluster"
+    end 1 "saved $name, but the cluster's UID is unknown, so nothing is deleted or copied; run Register-EtcdBackupSchedule"
 record_revision
 
 # Keep the new backup and the backups with the highest revisions. Timestamps are not used, because the clock may have been wrong.

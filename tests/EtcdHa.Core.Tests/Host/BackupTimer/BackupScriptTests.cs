@@ -141,6 +141,19 @@ public sealed class BackupScriptTests
         Assert.Equal(2, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length);
     }
 
+    [Theory]
+    [InlineData(Uid, true)]
+    [InlineData("00000000-0000-0000-0000-00000000000b", false)]
+    public async Task After_a_restore_by_hand_the_key_counts_only_if_the_host_has_a_record_of_that_cluster(string recorded, bool expected)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write($"{ClusterRecord.Folder}/b", $"{recorded} 10\n");
+
+        Assert.Equal(expected ? 0 : 1, await RunAsync(host, leader: 1, ""));
+
+        Assert.Equal(expected, File.Exists(host[$"{ClusterRecord.Folder}/c"]));
+    }
+
     [Fact]
     public async Task The_retention_continues_after_a_restore_by_hand_that_bumped_the_revision()
     {
