@@ -104,15 +104,12 @@ internal sealed class ClusterFactsReader(
             IReadOnlyList<EtcdClusterMember>? list = endpoint is not null && endpoint.ClusterId == facts.ClusterId
                 ? await health.MembersAsync(running, endpoint.Member!, cancellationToken)
                 : null;
+            facts = facts with { RunningClusterId = endpoint?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
 
-            // Only a rollback may proceed with a member list that is outdated.
-            EtcdMember[] keyed = request is { RollsBack: true } && list is not null ? [.. serving.Select(row => row.Member!)] : [];
-            return facts with
-            {
-                RunningClusterId = endpoint?.ClusterId,
-                MemberList = list is { Count: > 0 } ? list : null,
-                UidKeys = await UidKey.ReadAllAsync(health, running, keyed, _ => { }, cancellationToken),
-            };
+            // The keys show whether the member list is outdated. That matters only for a rollback, or if the topology differs.
+            bool needsKeys = list is not null && (request is { RollsBack: true } || FreshnessRule.MemberDifferences(facts).Any());
+            EtcdMember[] voters = needsKeys ? [.. serving.Select(row => row.Member!)] : [];
+            return facts with { UidKeys = await UidKey.ReadAllAsync(health, running, voters, _ => { }, cancellationToken) };
         }
         catch (EtcdCertificateException)
         {

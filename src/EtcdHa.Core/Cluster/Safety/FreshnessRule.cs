@@ -153,6 +153,7 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
     {
+        _ when facts.IsMemberListOutdated => [],
         Restore when request.RollsBack => MemberDifferences(facts),
         Auxiliary or Restore or Migrate => [],
 

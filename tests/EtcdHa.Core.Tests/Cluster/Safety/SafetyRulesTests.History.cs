@@ -144,7 +144,8 @@ public sealed partial class SafetyRulesTests
     [InlineData(1, true, null)]
     [InlineData(1, false, "LocalStateStale")]
     [InlineData(2, true, "LocalStateStale")] // The two unlisted members would go on serving.
-    public void A_rollback_keeps_the_topology_if_an_empty_bootstrap_has_brought_back_an_old_member_list(int moved, bool isLost, string? expected)
+    public void The_topology_is_not_stale_if_an_empty_bootstrap_has_brought_back_an_old_member_list(
+        int moved, bool isLost, string? expected)
     {
         ClusterFacts facts = WithQuorum(Facts(Prod));
         facts = facts with
@@ -155,6 +156,7 @@ public sealed partial class SafetyRulesTests
         };
 
         Assert.Equal(expected, SafetyRules.Refusal(facts, new(ClusterOperation.Restore, Prod.Members) { RollsBack = true })?.ErrorId);
+        Assert.Equal(expected, Refusal(facts, ClusterOperation.Operate));
         Assert.Equal(expected is null, !FreshnessRule.IdentityDifferences(facts).Any());
     }
 
