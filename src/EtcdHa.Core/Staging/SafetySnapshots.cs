@@ -19,7 +19,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
     /// <summary>Returns the snapshots that are not marked with <see cref="MarkAfterLoss"/>, newest first.</summary>
-    public IEnumerable<string> WithoutLoss() => List().Where(path => !path.EndsWith(AfterLoss, StringComparison.Ordinal));
+    public IEnumerable<string> WithoutLoss() => List().Where(path => !IsAfterLoss(path));
 
     /// <summary>Renames a snapshot that lacks data which the cluster had before, and returns the new path.</summary>
     public static string MarkAfterLoss(string path)
@@ -40,19 +40,21 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return Path.Combine(folder.Path, name);
     }
 
-    /// <summary>Deletes the oldest safety snapshots from the staging folder, so that at most <see cref="Kept"/> remain.</summary>
+    /// <summary>Deletes safety snapshots until <see cref="Kept"/> remain: first those from after a data loss, then the oldest.</summary>
     /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
     /// <param name="inUse">A snapshot that is being restored. It is kept in addition.</param>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Prune(string verified, string? inUse = null) =>
     [
-        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).Skip(Kept - 1)
-            .SelectMany(folder.Files.Delete),
+        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).OrderBy(IsAfterLoss)
+            .Skip(Kept - 1).SelectMany(folder.Files.Delete),
     ];
 
     /// <summary>Deletes all etcd snapshots from the staging folder, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
+
+    private static bool IsAfterLoss(string path) => path.EndsWith(AfterLoss, StringComparison.Ordinal);
 
     private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
 

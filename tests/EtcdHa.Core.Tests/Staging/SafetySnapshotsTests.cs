@@ -17,4 +17,19 @@ public sealed class SafetySnapshotsTests
 
         Assert.Equal([paths[4], paths[3], paths[0]], snapshots.List());
     }
+
+    [Fact]
+    public void Snapshots_from_after_a_data_loss_are_pruned_before_an_older_one()
+    {
+        using var files = new TemporaryFolder();
+        SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;
+        string[] paths = [.. Enumerable.Range(0, 4).Select(day => snapshots.Prepare(DateTimeOffset.UnixEpoch.AddDays(day)))];
+        Array.ForEach(paths, path => File.WriteAllText(path, "secrets"));
+        string[] marked = [.. paths[1..3].Select(SafetySnapshots.MarkAfterLoss)];
+
+        snapshots.Prune(paths[3]);
+
+        Assert.Equal([paths[3], marked[1], paths[0]], snapshots.List());
+        Assert.Equal([paths[3], paths[0]], snapshots.WithoutLoss());
+    }
 }

@@ -30,11 +30,11 @@ internal static class BootstrapEnd
             Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
             Events = context.Events with { Warning = context.Events.Verbose },
         };
-
-        // Members that restart together would wait for each other in InitialCorruptCheck, which takes longer than one after another.
         var failures = new HostFailures(restarting.Events);
         QuorumGuard guard = restarting.NewQuorumGuard();
         request = request with { Topology = topology, Settings = request.Settings with { DisableBootstrap = true } };
+
+        // Members that restart together would wait for each other in InitialCorruptCheck, which takes longer than one after another.
         await restarting.With(failures.Events).RollAsync(guard, topology.Members, RestartAsync, cancellationToken);
         failures.ThrowIfAny();
         await OperationRecord.EndAsync(context.Hosts, OperationKind.Installation, cancellationToken);

@@ -146,16 +146,21 @@ internal sealed class StatusQuery : IAsyncDisposable
         }
     }
 
-    // A snapshot from before a risky change can be newer than every backup. Reading it takes time, so it is read only for a restore.
+    // The last snapshot from before a risky change can be newer than every backup. Verifying it takes time, so only a restore needs it.
     private StatusFacts WithSafetySnapshot(StatusFacts facts, CancellationToken cancellationToken)
     {
-        SavedSnapshot? best = new StagingFolder(_stagingPath).Snapshots.WithoutLoss()
-            .Select(path => new SavedSnapshot(SnapshotVerifier.Read(path, cancellationToken)))
-            .Where(snapshot => snapshot.Content.Integrity == EtcdSnapshotIntegrity.Verified && facts.OwnerOf(snapshot) == Ownership.Ours)
-            .MaxBy(snapshot => facts.History.RankOf(snapshot.Revision));
-        bool isBest = best is not null && facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours)
-            .All(other => facts.History.RankOf(other.Revision).CompareTo(facts.History.RankOf(best.Revision)) < 0);
-        return isBest ? facts with { Snapshots = [.. facts.Snapshots, best!] } : facts;
+        foreach (string path in new StagingFolder(_stagingPath).Snapshots.WithoutLoss())
+        {
+            SavedSnapshot saved = new(SnapshotVerifier.Read(path, cancellationToken));
+            if (saved.Content.Integrity == EtcdSnapshotIntegrity.Verified && facts.OwnerOf(saved) == Ownership.Ours)
+            {
+                bool isBest = facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours)
+                    .All(other => facts.History.RankOf(other.Revision).CompareTo(facts.History.RankOf(saved.Revision)) < 0);
+                return isBest ? facts with { Snapshots = [.. facts.Snapshots, saved] } : facts;
+            }
+        }
+
+        return facts;
     }
 
     private EtcdClusterClient NewClient() => NewClient(Route);
