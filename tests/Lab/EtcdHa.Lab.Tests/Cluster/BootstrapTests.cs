@@ -54,7 +54,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         {
             foreach (string file in new[] { legacy.TopologyFile, legacy.Staging + "/topology.yaml" })
             {
-                File.WriteAllLines(file, File.ReadAllLines(file).Where(line => !line.StartsWith("clusterId", StringComparison.Ordinal)));
+                File.WriteAllLines(file, File.ReadAllLines(file).Where(line => line.Split(':')[0] is not ("clusterId" or "clusterUid")));
             }
 
             Assert.Equal("BootstrapRefused", legacy.ErrorOf("T | Install-EtcdCluster -Member infra1, infra2"));

@@ -65,7 +65,7 @@ public sealed class NextStartTests : IDisposable
         EtcdSnapshot booted = _session
             .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
             .RequireNoErrors().As<EtcdSnapshot>().Single();
-        Assert.Equal((2, true), (booted.Keys, booted.Boot!.HasSameData));
+        Assert.Equal((3, true), (booted.Keys, booted.Boot!.HasSameData));
     }
 
     [LabFact]

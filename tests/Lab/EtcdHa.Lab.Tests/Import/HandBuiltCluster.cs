@@ -35,7 +35,13 @@ internal sealed class HandBuiltCluster
     public HandBuiltCluster(OwnClusters clusters)
     {
         _root = clusters.Reset();
-        OperatorFolder.Build(_root + "/builder", imageTag: OldVersion + "-0").Dispose();
+
+        // The guide's steps leave no UID on the hosts or in etcd, as with a cluster that another tool has built.
+        using (var builder = OperatorFolder.Create(_root + "/builder", imageTag: OldVersion + "-0"))
+        {
+            builder.Succeed(OperatorFolder.GuideSteps);
+        }
+
         Hosts[0].Ctl("ctl put kept yes");
     }
 
@@ -104,7 +110,7 @@ internal sealed class HandBuiltCluster
         Run($"T | Update-EtcdCluster -EtcdVersion {NewVersion}");
         LoseData(wipe, [.. Hosts]);
         Run("T | Restore-EtcdCluster -SnapshotPath (Get-ChildItem ./backups -Recurse -Filter *.db)[0].FullName -ClusterName prod");
-        Assert.Equal([1L], folder.Succeed("T | Backup-EtcdCluster ./after | ForEach-Object { [Math]::Min($_.Snapshot.Keys, 1L) }").As<long>());
+        Assert.Equal([2L], folder.Succeed("T | Backup-EtcdCluster ./after | ForEach-Object { [Math]::Min($_.Snapshot.Keys, 2L) }").As<long>());
 
         void Run(string command)
         {
