@@ -1271,6 +1271,18 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging folder or these backups show it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepRevision</maml:name>
           <maml:description>
@@ -1443,6 +1455,18 @@
         <maml:name>AcceptDataLoss</maml:name>
         <maml:description>
           <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
+        <maml:description>
+          <maml:para>With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging folder or these backups show it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
