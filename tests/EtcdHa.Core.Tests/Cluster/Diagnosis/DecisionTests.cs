@@ -17,11 +17,16 @@ public sealed class DecisionTests(ITestOutputHelper output)
     public static MatrixTheoryData<string, string> Situations { get; } = new(Enum.GetNames<Unfinished>(), Enum.GetNames<Workstation>());
 
     [Theory]
+    [Soak]
+    [MemberData(nameof(Situations))]
+    public void Every_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation)
+        => Check(StatesOfThree(unfinished, workstation), MaxCommands);
+
+    [Theory]
     [Integration]
     [MemberData(nameof(Situations))]
-    public void Every_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation) => Check(
-        ModelCluster.AllOfThree().Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation))),
-        MaxCommands);
+    public void Every_seventh_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation)
+        => Check(Tier.Sample(StatesOfThree(unfinished, workstation), 7), MaxCommands);
 
     [Fact]
     public void A_sample_of_the_states_of_three_members_is_guarded_and_has_a_way_out() => Check(Sample(1_000, members: 3), MaxCommands);
@@ -29,6 +34,9 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Fact]
     [Integration]
     public void A_sample_of_the_states_of_five_members_is_guarded_and_has_a_way_out() => Check(Sample(10_000, members: 5), MaxCommands + 2);
+
+    private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation) => ModelCluster.AllOfThree()
+        .Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation)));
 
     // Half of the sampled hosts are healthy. Otherwise, almost no sampled cluster would have a quorum.
     private static IEnumerable<ModelCluster> Sample(int count, int members)
