@@ -30,7 +30,6 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
         EtcdTopology topology = context.Topology;
         string? id = view.Quorum.ClusterId ?? view.Quorum.Members.Select(m => m.Health?.ClusterId).OfType<string>().FirstOrDefault();
 
-        // The topology comes last, because another cluster may have taken over its addresses.
         ClusterRecord[] records = [.. hosts.SelectMany(host => host.Answer.Of(ClusterRecord.Query))];
         string?[] known = [topology.ClusterUid, .. records.Select(record => record.Uid)];
         string[] recorded =
@@ -38,6 +37,8 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
             .. records.Where(record => record.ClusterId == id).Select(record => record.Uid),
             .. keys.Values.Select(key => key.Uid).OfType<string>().Where(key => ClusterIdentity.IsOwnKey(key, id!, caSha256, known)),
         ];
+
+        // The topology comes last, because another cluster may have taken over its addresses.
         string? uid = recorded.Contains(topology.ClusterUid) ? topology.ClusterUid
             : recorded.FirstOrDefault()
                 ?? (id is null || id == topology.ClusterId ? topology.ClusterUid : null)

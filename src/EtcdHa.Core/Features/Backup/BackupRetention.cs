@@ -56,7 +56,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     // Returns the cluster's last backup with a leader if it lacks earlier data. An accepted loss continues with the same ID and a new UID.
     private EtcdBackup? ShowingDataLoss(EtcdBackup[] cluster, IEnumerable<EtcdBackup> all)
     {
-        // A backup that has the snapshot of another cluster is not in the group, but still tells what happened to this cluster.
+        // A backup that has the snapshot of another cluster is not in the group, but still shows that this cluster has lost data.
         IEnumerable<EtcdBackup> marked = all.Where(b => b.IsAfterDataLoss && b.ClusterUid == ClusterIdentity.Of(cluster[0]).Name);
         if (cluster.Concat(marked).Where(b => b.HasLeader && b.Time < Now.AddHours(1)).MaxBy(b => b.Time) is not { } last
             || all.Any(b => b.ClusterId == last.ClusterId && b.Time > last.Time && b.ClusterUid != (last.ClusterUid ?? b.ClusterUid)))
