@@ -11,8 +11,6 @@ internal static class RestoreAdvice
     public const string FromMember = "FromMember";
     public const string SnapshotPath = "SnapshotPath";
 
-    private const long EmptyRevision = 1;
-
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
     public static IEnumerable<Proposal> Of(Advice advice)
     {
@@ -145,7 +143,7 @@ internal static class RestoreAdvice
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
                select new Source(OfMember(advice, key.Key), new(key.Value.Revision, $"the data of {key.Key}", null), null),
             .. from snapshot in facts.Snapshots
-               where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > EmptyRevision
+               where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > KnownRevision.Empty
                select new Source(OfSnapshot(advice, snapshot), snapshot.Revision, snapshot.Content.ConsistentIndex),
         ];
         return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];

@@ -234,7 +234,7 @@ internal sealed record StatusFacts
         && RevisionOf(host) is { } copy && (copy.Revision > loss.Revision || (copy.HasUidKey == true && !loss.HasOldData));
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
-    public bool IsHealthy(EtcdMember member) => View.Find(member) is { } entry && ClusterView.IsHealthy(entry);
+    public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
     public bool IsDamaged(EtcdMember member) => EtcdLog.ReportsDamage(DetailsOf(member).Log)

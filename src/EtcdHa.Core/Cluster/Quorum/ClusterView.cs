@@ -72,6 +72,9 @@ internal sealed record ClusterView
     public static bool IsHealthy(EtcdQuorumMember member)
         => member.ServingState == EtcdServingState.Serving || member is { IsLearner: true, Health.Healthy: true };
 
+    /// <summary>Checks whether a member of the topology is in the member list, and is healthy.</summary>
+    public bool IsHealthy(EtcdMember member) => Find(member) is { } entry && IsHealthy(entry);
+
     /// <summary>
     /// The version of the cluster's data format, as an etcd minor version: 5 means the format of etcd 3.5. Members that run etcd 3.6 or
     /// later report this value as their storage version. For older clusters, the value is the lowest etcd minor version among the members.

@@ -109,7 +109,7 @@ internal static class MemberStop
         while (true)
         {
             ClusterView view = await quorumGuard.ObserveAsync(members, cancellationToken);
-            if (view.TooFewRun || poll.IsExpired || members.All(m => view.Find(m) is { } found && ClusterView.IsHealthy(found)))
+            if (view.TooFewRun || poll.IsExpired || members.All(view.IsHealthy))
             {
                 return view;
             }

@@ -475,7 +475,7 @@ internal sealed class QuorumGuard(
         }
         catch (EtcdTimeoutException e) when (permit is
         { Before.Manifest: { } old, Change: { ChangesContent: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
-            && permit.View?.Find(permit.Member) is { } was && ClusterView.IsHealthy(was))
+            && permit.View?.IsHealthy(permit.Member) == true)
         {
             if (await CanRollBackAsync(permit, old, cancellationToken)
                 && await RollBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
@@ -653,14 +653,12 @@ internal sealed class QuorumGuard(
     private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
-        while (!Works() && await poll.NextAsync(cancellationToken))
+        while (!view.IsHealthy(member) && await poll.NextAsync(cancellationToken))
         {
             view = await _observer.ObserveAsync([], cancellationToken);
         }
 
-        return Works();
-
-        bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
+        return view.IsHealthy(member);
     }
 
     // Checks whether the cluster has regained its quorum and may need this member to keep it. This check is used when the members of a

@@ -89,9 +89,12 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// can lack the member that still has the data. False if most of the listed members are not in the topology, because a restore would
     /// leave them running.
     /// </summary>
-    public bool IsMemberListOutdated => MemberList is not null && UidKeys.Count > 0
+    public bool IsMemberListOutdated => Cached.IsMemberListOutdated ??= MemberList is not null && UidKeys.Count > 0
         && QuorumRule.IsMajority(Topology.Members.Count(member => EntryAt(member) is not null), MemberList.Count)
         && History.LossOf(RunningClusterId, UidKeys) is not null;
+
+    /// <summary>The member list with which the topology can be compared; null if the list is unknown or outdated.</summary>
+    public IReadOnlyList<EtcdClusterMember>? CurrentMemberList => IsMemberListOutdated ? null : MemberList;
 
     /// <summary>Whether the cluster has had a quorum in the past, according to the etcd database of at least one member.</summary>
     public bool HasCommittedData { get; init; }
@@ -242,6 +245,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         public ClusterIdentity Identity => identity;
 
         public ClusterHistory? History { get; set; }
+
+        public bool? IsMemberListOutdated { get; set; }
 
         public ConcurrentDictionary<InspectedHost, HostRole> Roles { get; } = new(ReferenceEqualityComparer.Instance);
     }

@@ -11,6 +11,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Source">Where the revision was found, such as "the backup x.db".</param>
 internal sealed record KnownRevision(long Revision, string Source, string? ClusterId)
 {
+    /// <summary>The revision of an etcd to which nothing has been written.</summary>
+    public const long Empty = 1;
+
     /// <summary>Whether the data had <see cref="ClusterUid.Key"/> at that revision; null if unknown.</summary>
     public bool? HasUidKey { get; init; }
 
@@ -60,6 +63,16 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
         => hosts.Aggregate(
             new ClusterHistory(cluster).With("the staging folder", staged is null ? [] : [staged]),
             (history, host) => history.With(host.Member, host.Backups).With(host.Member.Name, host.Records));
+
+    /// <summary>
+    /// Sorts the backups of one cluster so that the newest data comes first. The time decides only between equal revisions, because a
+    /// member without a leader can take a late backup of old data.
+    /// </summary>
+    public static IEnumerable<T> BestFirst<T>(IEnumerable<T> backups, Func<T, KnownRevision> revision, Func<T, DateTimeOffset> time)
+    {
+        ClusterHistory history = new ClusterHistory(new ClusterIdentity(Uid: null)).With(backups.Select(revision));
+        return backups.OrderByDescending(backup => (history.RankOf(revision(backup)), time(backup)));
+    }
 
     public ClusterHistory With(IEnumerable<KnownRevision> revisions) => this with { Revisions = [.. Revisions, .. revisions] };
 

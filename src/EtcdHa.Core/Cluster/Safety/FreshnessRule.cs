@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Releases;
@@ -45,10 +44,11 @@ internal static class FreshnessRule
     }
 
     /// <summary>Returns every difference between etcd's member list and the topology; empty if the list is unknown or outdated.</summary>
-    public static IEnumerable<string> MemberDifferences(ClusterFacts facts) => facts.IsMemberListOutdated ? [] :
+    public static IEnumerable<string> MemberDifferences(ClusterFacts facts) =>
     [
         .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m) ?? Removed(facts, m)).OfType<string>(),
-        .. (facts.MemberList ?? []).Where(entry => facts.Topology.Members.All(m => facts.EntryAt(m) != entry && m.Name != entry.Name))
+        .. (facts.CurrentMemberList ?? [])
+            .Where(entry => facts.Topology.Members.All(m => facts.EntryAt(m) != entry && m.Name != entry.Name))
             .Select(entry => $"the cluster has member {entry.Id} at {string.Join(", ", entry.PeerUrls)}, which is not in the topology"),
     ];
 
@@ -56,7 +56,7 @@ internal static class FreshnessRule
     public static IEnumerable<string> IdentityDifferences(ClusterFacts facts) => NewerClusterId(facts) is { } newer ? [newer] :
     [
         .. Unlisted(facts), .. Ca(facts, Install),
-        .. facts.IsMemberListOutdated ? [] : facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
+        .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
     ];
 
     /// <summary>Returns the certificates, settings and versions that are newer on the hosts than on the workstation.</summary>
@@ -153,7 +153,6 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
     {
-        _ when facts.IsMemberListOutdated => [],
         Restore when request.RollsBack => MemberDifferences(facts),
         Auxiliary or Restore or Migrate => [],
 
@@ -170,17 +169,17 @@ internal static class FreshnessRule
     };
 
     private static string? Renamed(ClusterFacts facts, EtcdMember member)
-        => facts.EntryAt(member) is { Name.Length: > 0 } entry && entry.Name != member.Name
+        => facts.CurrentMemberList is not null && facts.EntryAt(member) is { Name.Length: > 0 } entry && entry.Name != member.Name
             ? $"the member at {member.PeerUrl(facts.Topology)} is named {entry.Name}, not {member}"
             : null;
 
     private static string? Moved(ClusterFacts facts, EtcdMember member)
-        => facts.EntryAt(member) is null && facts.MemberList?.FirstOrDefault(e => e.Name == member.Name) is EtcdClusterMember entry
+        => facts.EntryAt(member) is null && facts.CurrentMemberList?.FirstOrDefault(e => e.Name == member.Name) is { } entry
             ? $"{member} is at {string.Join(", ", entry.PeerUrls)}, not at {member.PeerUrl(facts.Topology)}"
             : null;
 
     private static string? Removed(ClusterFacts facts, EtcdMember member)
-        => facts.MemberList is not null && facts.EntryAt(member) is null ? $"{member} is no longer a member of the cluster" : null;
+        => facts.CurrentMemberList is not null && facts.EntryAt(member) is null ? $"{member} is no longer a member of the cluster" : null;
 
     private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
     {

@@ -14,16 +14,12 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     /// <summary>A backup from the future was taken with a wrong clock, so it is not the cluster's last backup.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 
-    /// <summary>
-    /// Groups backups by cluster, and sorts each group so that the newest data comes first. The time decides only between equal revisions,
-    /// because a member without a leader can take a late backup of old data.
-    /// </summary>
+    /// <summary>Groups backups by cluster, and sorts each group so that the newest data comes first.</summary>
     public static IEnumerable<EtcdBackup[]> ByCluster(IEnumerable<EtcdBackup> backups) =>
         from backup in backups
         group backup by ClusterIdentity.Of(backup).Name into cluster
-        let history = HistoryOf(cluster)
         orderby cluster.Max(b => b.Time) descending
-        select cluster.OrderByDescending(b => (history.RankOf(KnownRevision.Of(b)), b.Time)).ToArray();
+        select ClusterHistory.BestFirst(cluster, KnownRevision.Of, b => b.Time).ToArray();
 
     /// <summary>
     /// Returns the backups that the retention policy does not keep. The backups of each cluster ID are counted separately, and the intact
@@ -50,9 +46,6 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         return outdated;
     }
 
-    private static ClusterHistory HistoryOf(IEnumerable<EtcdBackup> cluster)
-        => new ClusterHistory(new(Uid: null)).With(cluster.Select(KnownRevision.Of));
-
     // Returns the cluster's last backup with a leader if it lacks earlier data. An accepted loss continues with the same ID and a new UID.
     private EtcdBackup? ShowingDataLoss(EtcdBackup[] cluster, IEnumerable<EtcdBackup> all)
     {
@@ -66,7 +59,8 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
 
         KnownRevision revision = KnownRevision.Of(last);
         bool isBehind = cluster.Any(b => b.ClusterId == last.ClusterId && KnownRevision.Of(b).Revision > revision.Revision);
-        return isBehind || HistoryOf(cluster).IsAfterLoss(revision) ? last : null;
+        ClusterHistory history = new ClusterHistory(new(Uid: null)).With(cluster.Select(KnownRevision.Of));
+        return isBehind || history.IsAfterLoss(revision) ? last : null;
     }
 
     private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isIntact)

@@ -81,7 +81,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 .GroupBy(f => ClusterOf(f.Backup))
                 .OrderByDescending(g => g.Key == own.Name)
                 .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
-                .SelectMany(BestFirst),
+                .SelectMany(g => ClusterHistory.BestFirst(g, f => KnownRevision.Of(f.Backup, f.Member), f => f.Backup.Time)),
         ];
         if (newest.Length == 0)
         {
@@ -368,13 +368,6 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 context.Events.Warning($"{e.Message} Trying {order[i + 1].Member} instead.");
             }
         }
-    }
-
-    private static IEnumerable<(EtcdMember Member, ScheduledBackup Backup)> BestFirst(
-        IEnumerable<(EtcdMember Member, ScheduledBackup Backup)> cluster)
-    {
-        ClusterHistory history = new ClusterHistory(new(Uid: null)).With(cluster.Select(f => KnownRevision.Of(f.Backup, f.Member)));
-        return cluster.OrderByDescending(f => (history.RankOf(KnownRevision.Of(f.Backup, f.Member)), f.Backup.Time));
     }
 
     private async Task<EtcdBackup> FetchAsync(

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
@@ -7,9 +8,6 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Ends a first installation: records the cluster's UID, and sets <c>initial-cluster-state=existing</c> on all members.</summary>
 internal static class BootstrapEnd
 {
-    // An empty etcd is at revision 1, and the UID key is the first write.
-    private const long UnusedRevision = 2;
-
     public static bool IsUnfinished(ClusterContext context)
         => context.Guard?.Facts.Members.Any(host => host.Operations.ContainsKey(OperationKind.Installation)) == true;
 
@@ -53,6 +51,8 @@ internal static class BootstrapEnd
     {
         EtcdTopology topology = context.Topology;
         UidKey key = await context.Etcd.CallAsync(topology, topology.Members[0], UidKey.Read(needsQuorum: true), cancellationToken);
-        return key.Revision > UnusedRevision;
+
+        // The UID key is the first write.
+        return key.Revision > KnownRevision.Empty + 1;
     }
 }

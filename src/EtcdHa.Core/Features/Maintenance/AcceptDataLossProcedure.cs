@@ -57,7 +57,7 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
         }
 
         ClusterFacts facts = Context.Guard!.Facts;
-        if (facts.Members.FirstOrDefault(host => view.Find(host.Member) is not { } entry || !ClusterView.IsHealthy(entry)) is { } down)
+        if (facts.Members.FirstOrDefault(host => !view.IsHealthy(host.Member)) is { } down)
         {
             throw new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
         }

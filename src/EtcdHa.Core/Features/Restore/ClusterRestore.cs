@@ -172,7 +172,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         foreach (IGrouping<bool, EtcdMember> group in state.ToStop.GroupBy(m => view.Find(m)?.IsLeader == true).OrderBy(g => g.Key))
         {
             await ForEachAsync(state, group, (session, target, _, token) => StopAsync(
-                session, target, token, view.Find(target.Member) is { } found && ClusterView.IsHealthy(found)), cancellationToken);
+                session, target, token, view.IsHealthy(target.Member)), cancellationToken);
         }
     }
 
