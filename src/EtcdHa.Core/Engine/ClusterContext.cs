@@ -115,7 +115,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
-        CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumStep step = EtcdQuorumStep.Restart)
+        CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumAction step = EtcdQuorumAction.Restart)
         => quorumGuard.RollAsync(
             members, disrupt, Events.HostFailed,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),

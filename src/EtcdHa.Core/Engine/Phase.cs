@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Engine;
 /// A check or an action that is part of a <see cref="Phase"/>. It fails if it throws or reports a host to
 /// <see cref="RunEvents.HostFailed"/>.
 /// </summary>
-internal delegate Task PhaseStep(CancellationToken cancellationToken);
+internal delegate Task PhaseAction(CancellationToken cancellationToken);
 
 /// <summary>
 /// One stage in the plan of a cluster operation, such as a restore. A phase consists of changes to make to the cluster, and of checks that
@@ -20,7 +20,7 @@ internal sealed record Phase(string Id, string Description)
     /// before the plan's first change, so a precondition must not depend on any planned change. A precondition must not change anything
     /// itself, because it also runs with -WhatIf.
     /// </summary>
-    public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
+    public IReadOnlyList<PhaseAction> Preconditions { get; init; } = [];
 
     /// <summary>
     /// Descriptions of the changes that the <see cref="Apply"/> callback may make. A description must not contain a timestamp or a random
@@ -33,18 +33,18 @@ internal sealed record Phase(string Id, string Description)
     /// The callback that makes the planned changes, which are listed in <see cref="Pending"/>. The callback is not called if no changes are
     /// planned. It must be safe to call again after an interruption.
     /// </summary>
-    public PhaseStep? Apply { get; init; }
+    public PhaseAction? Apply { get; init; }
 
     /// <summary>
     /// The callback that verifies the result of this <see cref="Phase"/> of the plan. The callback runs even if the phase had nothing to
     /// change. A phase can therefore consist of only this callback, in order to verify the results of earlier phases.
     /// </summary>
-    public PhaseStep? Verify { get; init; }
+    public PhaseAction? Verify { get; init; }
 
     /// <summary>
     /// The cleanup action that runs if this part of the plan fails. The action does not run if the user cancels the cmdlet with Ctrl+C.
     /// </summary>
-    public PhaseStep? OnFailure { get; init; }
+    public PhaseAction? OnFailure { get; init; }
 
     /// <summary>Whether the cluster operation can no longer be rolled back once this <see cref="Phase"/> of its plan has started.</summary>
     public bool IsPointOfNoReturn { get; init; }

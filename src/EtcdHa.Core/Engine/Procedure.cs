@@ -25,7 +25,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// An optional function that locks the hosts before the plan runs. If this property is null, the default locking is used: all reachable
     /// member hosts are locked, and the plan runs only if a majority of the member hosts is reachable.
     /// </summary>
-    public PhaseStep? Lock { get; init; }
+    public PhaseAction? Lock { get; init; }
 
     /// <summary>
     /// Whether to postpone locking each host and starting its journal until the plan first changes that host. Set this property for a plan
@@ -37,7 +37,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>
     /// A locking function that locks no host. Assign it to <see cref="Lock"/> if the plan does not change any member's host.
     /// </summary>
-    public static PhaseStep NoHosts { get; } = _ => Task.CompletedTask;
+    public static PhaseAction NoHosts { get; } = _ => Task.CompletedTask;
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 

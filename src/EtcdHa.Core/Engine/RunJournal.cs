@@ -19,7 +19,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
     /// <param name="isRequired">Whether the command needs the staging folder. If false, a missing or read-only staging folder is not an
     /// error. The command then runs without locking that folder and without writing a journal there.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
-    public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)
+    public async Task BeginAsync(string stagingPath, bool isRequired, PhaseAction lockHosts, CancellationToken cancellationToken)
     {
         bool isNew = !Directory.Exists(stagingPath);
         try

@@ -128,7 +128,7 @@ internal sealed class Runner
         }
 
         _phases = Describe(plan.Phases);
-        foreach (PhaseStep precondition in plan.Phases.SelectMany(phase => phase.Preconditions).Distinct())
+        foreach (PhaseAction precondition in plan.Phases.SelectMany(phase => phase.Preconditions).Distinct())
         {
             await TryAsync(precondition, cancellationToken);
         }
@@ -145,7 +145,7 @@ internal sealed class Runner
     private Task LockAsync(Procedure procedure, ProcedurePlan plan, RunJournal journal, CancellationToken cancellationToken)
     {
         _context.BeginChanges();
-        PhaseStep lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
+        PhaseAction lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
         return plan.LocksOnDemand
             ? Task.CompletedTask
             : journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
@@ -225,7 +225,7 @@ internal sealed class Runner
 
     // Runs one check or action of a cluster operation. Errors are recorded instead of thrown, except for a cancellation with Ctrl+C.
     // Returns false if the operation must stop because of an error.
-    private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
+    private async Task<bool> TryAsync(PhaseAction? step, CancellationToken cancellationToken)
     {
         int before = _stopping;
         try

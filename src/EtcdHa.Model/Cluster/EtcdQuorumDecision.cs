@@ -10,12 +10,12 @@ public sealed record EtcdQuorumDecision : ICompactJson
 
     /// <summary>
     /// The members that are affected by the action that the quorum guard evaluated. Empty if the action is adding a member
-    /// (<see cref="EtcdQuorumStep.Add"/>).
+    /// (<see cref="EtcdQuorumAction.Add"/>).
     /// </summary>
     public required IReadOnlyList<EtcdMember> Member { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The action on the cluster that the quorum guard evaluated, such as stopping or adding a member.</summary>
-    public required EtcdQuorumStep Step { get; init; }
+    public required EtcdQuorumAction Action { get; init; }
 
     /// <summary>The quorum guard's verdict (Allow, Wait or Deny) on an action such as stopping a member.</summary>
     public required EtcdQuorumVerdict Verdict { get; init; }

@@ -7,7 +7,7 @@ public sealed record EtcdPlanStep : ICompactJson
     public required int Number { get; init; }
 
     /// <summary>The part of the installation that the step belongs to, such as the kubelet or the static pod.</summary>
-    public required EtcdPlanPhase Phase { get; init; }
+    public required EtcdComponent Component { get; init; }
 
     /// <summary>The member that the step applies to; null for cluster-wide items such as the CA.</summary>
     public EtcdMember? Member { get; init; }

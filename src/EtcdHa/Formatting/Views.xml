@@ -246,7 +246,7 @@
     <Column>Finding</Column>
   </Table>
   <Table Type="EtcdQuorumDecision" Wrap="true">
-    <Column>Step</Column>
+    <Column>Action</Column>
     <Column As="Joined">Member</Column>
     <Column Tone="true">Verdict</Column>
     <Column Align="Right">Remaining</Column>
@@ -414,7 +414,7 @@
   <Text Type="EtcdPlan">$_ -is [EtcdHa.EtcdPlan] ? [EtcdHa.Formatting.Display]::Plan($_) : $_.Summary</Text>
   <Table Type="EtcdPlanStep" Wrap="true">
     <Column Align="Right">Number</Column>
-    <Column>Phase</Column>
+    <Column>Component</Column>
     <Column>Member</Column>
     <Column>Change</Column>
     <Column Row="PlannedTargetAndReason">Target</Column>

@@ -186,7 +186,7 @@ public sealed class RunnerTests : IDisposable
     [InlineData(false, 0)]
     public async Task A_failure_says_that_nothing_was_changed_once_and_only_if_that_is_true(bool isPrecondition, int expected)
     {
-        PhaseStep fail = Fail(EtcdError.QuorumRecoverable);
+        PhaseAction fail = Fail(EtcdError.QuorumRecoverable);
         Phase failing = isPrecondition ? Changing("b") with { Preconditions = [fail] } : Changing("b") with { Apply = fail };
 
         string message = ProcedureText.Failure(await RunAsync(_ => [Changing("a"), failing]));
@@ -196,7 +196,7 @@ public sealed class RunnerTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static PhaseStep Fail(EtcdError error) => _ => throw new EtcdClusterException(error, "infra0");
+    private static PhaseAction Fail(EtcdError error) => _ => throw new EtcdClusterException(error, "infra0");
 
     private static Task ReportHost(ClusterContext context)
     {
@@ -204,7 +204,7 @@ public sealed class RunnerTests : IDisposable
         return Task.CompletedTask;
     }
 
-    private PhaseStep Step(string name) => _ =>
+    private PhaseAction Step(string name) => _ =>
     {
         _calls.Add(name);
         return Task.CompletedTask;

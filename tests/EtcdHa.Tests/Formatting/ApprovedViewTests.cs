@@ -33,7 +33,7 @@ public sealed class ApprovedViewTests
     private static readonly EtcdPlanStep Manifest = new()
     {
         Number = 1,
-        Phase = EtcdPlanPhase.StaticPod,
+        Component = EtcdComponent.StaticPod,
         Member = Members[1],
         HostName = "ubuntu@10.0.0.7",
         Action = "Place file",

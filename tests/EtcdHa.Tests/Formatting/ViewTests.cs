@@ -93,7 +93,7 @@ public sealed class ViewTests : IDisposable
             Step = new EtcdPlanStep
             {
                 Number = 1,
-                Phase = EtcdPlanPhase.Files,
+                Component = EtcdComponent.Files,
                 Member = Member,
                 HostName = "h",
                 Action = "Place file",
@@ -142,7 +142,7 @@ public sealed class ViewTests : IDisposable
             [
                 new EtcdPlanStep
                 {
-                    Number = 1, Phase = EtcdPlanPhase.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
+                    Number = 1, Component = EtcdComponent.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
                     Change = EtcdChange.Updated, After = new EtcdPlanState { Owner = "root:root", Mode = "0600" }, Diff = "@@ -1,1 +1,1 @@\n-    - --a\n+    - --b\n",
                     RestartsEtcd = true, IsDisruptive = true, QuorumEffect = "etcd on infra1 restarts; 2 of 3 stay, quorum 2", Reason = "content differs",
                 },

@@ -90,7 +90,7 @@ internal sealed class Proposals(StatusFacts facts)
     public Proposal Restart(EtcdMember member) => Require(
         OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", Operate, member),
         CanLock && !NextStartRule.Refusals(facts.View, [member], NextStartRule.Refusal).Any()
-            && IsAllowed(new(EtcdQuorumStep.Restart, member)));
+            && IsAllowed(new(EtcdQuorumAction.Restart, member)));
 
     public Proposal StartKubelet(params IReadOnlyList<EtcdMember> members) => Require(
         OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", ConfigureKubelet, members),
@@ -153,7 +153,7 @@ internal sealed class Proposals(StatusFacts facts)
         Arguments = [("MemberId", other.Id!)],
         Request = new(RemoveMember, Topology.Members),
         DataLoss = other.HasStarted ? OneCopy(other.Name) : "",
-        IsPossible = facts.HasQuorum && CanLock && IsAllowed(new(EtcdQuorumStep.Remove, []) { OtherId = other.Id }),
+        IsPossible = facts.HasQuorum && CanLock && IsAllowed(new(EtcdQuorumAction.Remove, []) { OtherId = other.Id }),
     };
 
     public Proposal Add(EtcdMember member) => new($"Add {member} to the cluster.", "Add-EtcdMember")
@@ -242,7 +242,7 @@ internal sealed class Proposals(StatusFacts facts)
         proposal = proposal with
         {
             IsPossible = (proposal.IsPossible || leavesHost) && CanChangeMembers(before, after)
-                && (MemberListRule.Find(facts.Quorum, before) is null || IsAllowed(new(EtcdQuorumStep.Remove, before))),
+                && (MemberListRule.Find(facts.Quorum, before) is null || IsAllowed(new(EtcdQuorumAction.Remove, before))),
         };
         return !proposal.IsPossible || !UnfinishedRule.EndsRollback(facts.Cluster, proposal.Request!) ? proposal
             : proposal.With("FinishUpgrade", true) with
@@ -253,7 +253,7 @@ internal sealed class Proposals(StatusFacts facts)
     }
 
     private bool CanRestart(EtcdMember member) => facts.View.Find(member) is not { ServingState: EtcdServingState.Serving }
-        || IsAllowed(new(EtcdQuorumStep.Restart, member) { NeedsKubelet = false });
+        || IsAllowed(new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false });
 
     private bool IsAllowed(Disruption disruption) => QuorumRule.Decide(
         disruption with { DivergentMembers = DataComparison.Divergent(facts.Comparison) }, facts.View, TimeSpan.Zero)

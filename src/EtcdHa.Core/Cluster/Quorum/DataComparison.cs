@@ -128,7 +128,7 @@ internal static class DataComparison
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
-        if (!view.IsCorrupt || disruption is not { Step: EtcdQuorumStep.Remove, DivergentMembers: null })
+        if (!view.IsCorrupt || disruption is not { Action: EtcdQuorumAction.Remove, DivergentMembers: null })
         {
             return disruption;
         }

@@ -2,9 +2,9 @@ namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>A planned action on running members, such as a restart or a removal.</summary>
 /// <param name="Members">The affected members. All of them are unavailable at the same time.</param>
-internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember> Members)
+internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMember> Members)
 {
-    public Disruption(EtcdQuorumStep step, EtcdMember member)
+    public Disruption(EtcdQuorumAction step, EtcdMember member)
         : this(step, [member])
     {
     }
@@ -28,7 +28,7 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     /// Whether this planned action makes the affected members unable to serve requests. This is true for a restart, a stop and a
     /// defragmentation.
     /// </summary>
-    public bool MakesUnavailable => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
+    public bool MakesUnavailable => Action is EtcdQuorumAction.Restart or EtcdQuorumAction.Stop or EtcdQuorumAction.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 

@@ -104,8 +104,8 @@ internal static class NextStartRule
     {
         IEnumerable<EtcdHostException> refusals = decision.Step switch
         {
-            EtcdQuorumStep.Add => Refusals(view, view.Quorum.Topology.Members, ForceNewCluster),
-            EtcdQuorumStep.Restart or EtcdQuorumStep.Stop => Refusals(view, decision.Member, Refusal),
+            EtcdQuorumAction.Add => Refusals(view, view.Quorum.Topology.Members, ForceNewCluster),
+            EtcdQuorumAction.Restart or EtcdQuorumAction.Stop => Refusals(view, decision.Member, Refusal),
             _ => [],
         };
         return refusals.FirstOrDefault() is not { } refusal ? decision : decision with

@@ -69,7 +69,7 @@ internal sealed class QuorumGuard(
     /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time without endangering the quorum.
     /// Throws if the quorum would be at risk, but ignores temporary health problems.
     /// </summary>
-    public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+    public Task RequirePossibleAsync(EtcdQuorumAction step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
     /// <summary>
@@ -110,7 +110,7 @@ internal sealed class QuorumGuard(
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
-        EtcdQuorumStep step = EtcdQuorumStep.Restart)
+        EtcdQuorumAction step = EtcdQuorumAction.Restart)
     {
         await LockAsync(members, cancellationToken);
         ClusterView view = await SettleAsync(members, cancellationToken);
@@ -175,7 +175,7 @@ internal sealed class QuorumGuard(
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         await LockAsync(members, cancellationToken);
-        await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Stop, members), cancellationToken);
+        await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Stop, members), cancellationToken);
     }
 
     /// <summary>
@@ -189,7 +189,7 @@ internal sealed class QuorumGuard(
         ClusterView view = await _observer.ObserveAsync(members, cancellationToken);
 
         // A host on which no etcd runs needs no kubelet to stop it.
-        var stop = new Disruption(EtcdQuorumStep.Stop, [.. members.Where(m => view.Hosts.GetValueOrDefault(m.Name)?.All.Count != 0)]);
+        var stop = new Disruption(EtcdQuorumAction.Stop, [.. members.Where(m => view.Hosts.GetValueOrDefault(m.Name)?.All.Count != 0)]);
         EtcdQuorumDecision decision = QuorumRule.Decide(stop, view, TimeSpan.Zero);
         return decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses
             ? throw QuorumAtRisk(stop, decision)
@@ -206,7 +206,7 @@ internal sealed class QuorumGuard(
     /// <returns>The duration of the defragmentation.</returns>
     public async Task<TimeSpan> DefragmentAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        var step = new Disruption(EtcdQuorumStep.Defragment, member) { NeedsKubelet = false };
+        var step = new Disruption(EtcdQuorumAction.Defragment, member) { NeedsKubelet = false };
         (ClusterView view, _) = await WaitUntilSafeAsync(step, cancellationToken);
         long start = clock.GetTimestamp();
         try
@@ -284,7 +284,7 @@ internal sealed class QuorumGuard(
     public async Task<ClusterView> RemoveAsync(
         EtcdMember member, string id, CancellationToken cancellationToken, IMemberService? service = null)
     {
-        (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, member));
+        (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumAction.Remove, member));
         if (!await StopBeforeRemovalAsync(member, id, removal, service, cancellationToken))
         {
             return await ChangeMembersAsync(change, removal, cancellationToken);
@@ -352,7 +352,7 @@ internal sealed class QuorumGuard(
         }
 
         bool needsKubelet = pending.Change.Step.Effect != StepEffect.RestartsKubelet;
-        var restart = new Disruption(EtcdQuorumStep.Restart, member) { NeedsKubelet = needsKubelet };
+        var restart = new Disruption(EtcdQuorumAction.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
@@ -417,7 +417,7 @@ internal sealed class QuorumGuard(
             {
                 // Check the quorum again before stopping the member. Locating etcdutl on the host may have taken a minute or more, so the
                 // earlier quorum check may be outdated.
-                await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
+                await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
             }
 
             string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
@@ -768,7 +768,7 @@ internal sealed class QuorumGuard(
             return false;
         }
 
-        var restart = new Disruption(EtcdQuorumStep.Restart, member);
+        var restart = new Disruption(EtcdQuorumAction.Restart, member);
 
         // Check repeatedly whether the member can be restarted with its old manifest. One check is not enough, because a leader election
         // can make the cluster look unhealthy for a moment.

@@ -35,7 +35,7 @@ internal static class QuorumRule
         {
             Topology = view.Quorum.Topology,
             Member = disruption.Members,
-            Step = disruption.Step,
+            Action = disruption.Action,
             Verdict = evaluation.Verdict,
             Reason = evaluation.Reason,
             Voters = view.Quorum.Voters,
@@ -55,14 +55,14 @@ internal static class QuorumRule
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
             && NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
+            && Decide(new Disruption(EtcdQuorumAction.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
     /// <summary>Like <see cref="CanStopBeforeRemoval"/>, for a member that kubeadm or systemd manages.</summary>
     public static bool CanStopUnmanaged(EtcdMember member, ClusterView view)
         => view.Hosts.GetValueOrDefault(member.Name) is { DataIds: { } data } host
             && NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumStep.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero).Reason
+            && Decide(new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero).Reason
                 == EnoughHealthyMembers;
 
     // Decides whether to allow, delay or deny an action such as stopping a member. The rules below are tested in order, and the first rule
@@ -71,11 +71,11 @@ internal static class QuorumRule
     {
         EtcdQuorum cluster = view.Quorum;
         EtcdQuorumMember[] missing =
-            [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
+            [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Action == EtcdQuorumAction.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first.";
         bool isTooFew = numbers.Remaining < numbers.Quorum;
-        return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
+        return disruption.Action == EtcdQuorumAction.Defragment && cluster.HasQuorum != true
                 ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
             : view.IsNothingRunning ? Allow(ClusterNotRunning, "etcd is not running on any host")
             : OfHosts(disruption, view) is { } host ? host
@@ -108,12 +108,12 @@ internal static class QuorumRule
             : Allow(EnoughHealthyMembers, $"{numbers}");
     }
 
-    private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Restart
+    private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Action == EtcdQuorumAction.Restart
         && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
     // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the data of the majority. The
     // members of the majority must stay, because the corrupt member is identified by comparison with their data.
-    private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
+    private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Action == EtcdQuorumAction.Remove
         && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
 
@@ -148,17 +148,17 @@ internal static class QuorumRule
         EtcdQuorumMember[] touched = [.. disruption.In(view).Where(m => !m.IsLearner)];
         int remaining = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
-        return disruption.Step switch
+        return disruption.Action switch
         {
             // When a voter is added, count it as a voter but not as healthy, because etcd raises the quorum size before the new voter has
             // started. Exception: for a single-member cluster, do not count the new voter, because etcd always allows adding a second
             // member.
-            EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
-            EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
+            EtcdQuorumAction.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
+            EtcdQuorumAction.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
             // Count each promoted learner as a voter, even if the learner is down, because etcd includes it when it computes the quorum
             // size.
-            EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
+            EtcdQuorumAction.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, remaining, voters),
         };
     }
@@ -167,19 +167,19 @@ internal static class QuorumRule
 
     private readonly record struct Numbers(Disruption Disruption, int Remaining, int Voters)
     {
-        private bool NeedsAllOthers => Disruption.Step == EtcdQuorumStep.Defragment && Voters > 2;
+        private bool NeedsAllOthers => Disruption.Action == EtcdQuorumAction.Defragment && Voters > 2;
 
         public int Quorum => NeedsAllOthers ? Voters - 1 : (Voters / 2) + 1;
 
         public override string ToString()
         {
-            string what = Disruption.Step switch
+            string what = Disruption.Action switch
             {
-                EtcdQuorumStep.Restart => $"while {Disruption.Names} restarts",
-                EtcdQuorumStep.Stop => $"without {Disruption.Names}",
-                EtcdQuorumStep.Remove => $"once {Disruption.Names} is removed",
-                EtcdQuorumStep.Promote => $"once {Disruption.Names} is promoted",
-                EtcdQuorumStep.Defragment => $"while {Disruption.Names} is defragmented",
+                EtcdQuorumAction.Restart => $"while {Disruption.Names} restarts",
+                EtcdQuorumAction.Stop => $"without {Disruption.Names}",
+                EtcdQuorumAction.Remove => $"once {Disruption.Names} is removed",
+                EtcdQuorumAction.Promote => $"once {Disruption.Names} is promoted",
+                EtcdQuorumAction.Defragment => $"while {Disruption.Names} is defragmented",
                 _ => "once a member is added",
             };
             string needed = NeedsAllOthers ? "needed" : "quorum";

@@ -13,7 +13,7 @@ internal static class SafetySnapshot
     /// <summary>Returns the plan entry that saves an etcd snapshot in the staging folder before a risky change.</summary>
     /// <param name="apply">The function that runs when the plan entry is executed. It must call <see cref="SaveAsync"/> or
     /// <see cref="SaveOrRefuseAsync"/>.</param>
-    public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
+    public static Phase Phase(string id, ClusterContext context, PhaseAction apply) => new(id, "Save and verify a snapshot")
     {
         Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} snapshots are kept"),
         Apply = apply,

@@ -64,7 +64,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         {
             Preconditions =
             [
-                .. state is { Begun: null, IsLockedOut: false } ? [Rotator.RequireHealthyAsync] : Array.Empty<PhaseStep>(),
+                .. state is { Begun: null, IsLockedOut: false } ? [Rotator.RequireHealthyAsync] : Array.Empty<PhaseAction>(),
                 token => state is { Begun: null, HasStagedCa: true } ? Rotator.RequireReplaceableAsync(state, token) : Task.CompletedTask,
             ],
             Pending = OnMembers("record the unfinished rotation"),

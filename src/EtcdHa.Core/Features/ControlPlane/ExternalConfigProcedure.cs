@@ -36,7 +36,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             new("update-api-servers", "Update the API servers one at a time, and wait until each is ready")
             {
                 Preconditions =
-                    [.. servers.Select(server => (PhaseStep)(token => server.RequireServedAsync(state.Servers[server], token)))],
+                    [.. servers.Select(server => (PhaseAction)(token => server.RequireServedAsync(state.Servers[server], token)))],
                 Pending =
                 [
                     .. On(

@@ -99,7 +99,7 @@ internal sealed class ClusterInstaller
     public async Task WriteStagingFolderAsync(CancellationToken cancellationToken)
     {
         ILookup<bool, (EtcdPlanStep Planned, WorkstationStep Step)> steps = _recorder.Open
-            .Where(s => s.Phase == EtcdPlanPhase.Workstation)
+            .Where(s => s.Component == EtcdComponent.StagingFolder)
             .Select(planned => (planned, _planned.Staged.Steps.First(s => s.Target == planned.Target)))
             .ToLookup(s => s.Item2.IsIndependent);
         foreach ((EtcdPlanStep planned, WorkstationStep step) in steps[false])

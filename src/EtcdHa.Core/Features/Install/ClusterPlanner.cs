@@ -67,7 +67,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
                 // changes, and waits for them to recover, before it restarts a healthy member. So if this member is healthy, count every
                 // member that the plan changes as healthy.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
-                decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
+                decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, member), then, TimeSpan.Zero);
             }
 
             // Check that the member could rejoin the cluster under its current identity after a restart with the new manifest. If the check
@@ -125,7 +125,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
     private static MemberChanges Decide(MemberFacts facts, StagedMemberPlan staged, List<string> warnings)
     {
-        var findings = new PhaseFindings(new EtcdPlanHost
+        var findings = new PlanNotes(new EtcdPlanHost
         {
             Member = facts.Member,
             HostName = facts.Target.HostName,
@@ -135,10 +135,10 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         // Keep only the first planned change for each path on the host. Several parts of the installation need the same folders, such as
         // /etc/kubernetes, and the plan must create each folder only once.
-        (EtcdPlanPhase, StepChange)[] changes =
+        (EtcdComponent, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(
-                phase => phase.Decide(facts, staged, findings).Select(change => (phase.PlanPhase, Change: change)))
+                phase => phase.Decide(facts, staged, findings).Select(change => (phase.Kind, Change: change)))
                 .DistinctBy(c => c.Change.Path),
         ];
         warnings.AddRange(findings.Warnings);
@@ -179,7 +179,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
     private static EtcdPlanStep Step(WorkstationStep step) => new()
     {
         Number = 0,
-        Phase = EtcdPlanPhase.Workstation,
+        Component = EtcdComponent.StagingFolder,
         Member = step.Member,
         Action = step.Action,
         Target = step.Target,

@@ -102,7 +102,7 @@ internal static class InstallPhase
         try
         {
             IReadOnlyList<Phase> phases = (await install.PlanAsync(cancellationToken)).Phases;
-            foreach (PhaseStep precondition in phases.SelectMany(phase => phase.Preconditions))
+            foreach (PhaseAction precondition in phases.SelectMany(phase => phase.Preconditions))
             {
                 await precondition(cancellationToken);
             }

@@ -24,12 +24,12 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         => _approved = saved;
 
     /// <summary>The installation stages that run on every member's host, in the order in which they run.</summary>
-    public static IReadOnlyList<HostPhase> OnHosts { get; } =
+    public static IReadOnlyList<HostComponent> OnHosts { get; } =
     [
-        new KubeletPhase(),     // Configure the kubelet to be a service manager for etcd.
-        new FilesPhase(),       // Copy certificates and kubeadm configs.
-        new BackupTimerPhase(), // Not in the kubeadm guide.
-        new StaticPodPhase(),   // Create the static pod manifests.
+        new KubeletComponent(),     // Configure the kubelet to be a service manager for etcd.
+        new FilesComponent(),       // Copy certificates and kubeadm configs.
+        new BackupTimerComponent(), // Not in the kubeadm guide.
+        new StaticPodComponent(),   // Create the static pod manifests.
     ];
 
     /// <summary>Collects, in one SSH round trip, all the facts that the installation needs from a host.</summary>
@@ -74,13 +74,13 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             },
             new("prepare-hosts", "Configure the kubelet, and copy the certificates and kubeadm configurations")
             {
-                Pending = Changes(together.Where(step => step.Phase != EtcdPlanPhase.StaticPod)),
+                Pending = Changes(together.Where(step => step.Component != EtcdComponent.StaticPod)),
                 Apply = install.Members.PrepareAsync,
                 ContinuesWithoutFailedHosts = true,
             },
             new("start-members", "Create the static pod manifests on all hosts in parallel, so that a new cluster reaches quorum")
             {
-                Pending = Changes(together.Where(step => step.Phase == EtcdPlanPhase.StaticPod)),
+                Pending = Changes(together.Where(step => step.Component == EtcdComponent.StaticPod)),
                 Apply = async token =>
                 {
                     if (endsBootstrap)
@@ -159,12 +159,12 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     // that change after the user has confirmed are still detected, because that check (PlanDrift) uses the detailed plan.
     private EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
-        .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch
+        .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Component switch
         {
-            EtcdPlanPhase.Workstation => "write the plan's files to the staging folder",
-            EtcdPlanPhase.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
-            EtcdPlanPhase.Files => "copy files",
-            EtcdPlanPhase.BackupTimer => "install the backup timer" + BackupCopy.Describe(request.Topology.BackupSchedule?.Copy),
+            EtcdComponent.StagingFolder => "write the plan's files to the staging folder",
+            EtcdComponent.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
+            EtcdComponent.Files => "copy files",
+            EtcdComponent.BackupTimer => "install the backup timer" + BackupCopy.Describe(request.Topology.BackupSchedule?.Copy),
             _ => step.RestartsEtcd ? "write the manifest, and restart etcd" : "set up the data directory and the manifest",
         })).Distinct(),
     ];

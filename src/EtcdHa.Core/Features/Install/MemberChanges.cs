@@ -8,7 +8,7 @@ internal sealed record MemberChanges(
     EtcdPlanHost Host,
     HostState State,
     IReadOnlyDictionary<string, string> Texts,
-    IReadOnlyList<(EtcdPlanPhase Phase, StepChange Change)> Changes,
+    IReadOnlyList<(EtcdComponent Component, StepChange Change)> Changes,
     bool MayRun)
 {
     /// <summary>

@@ -103,7 +103,7 @@ internal sealed class MemberRunner(
                     // Pass null for the installation steps that start etcd, so that the host is inspected again first. All other steps
                     // reuse the host state that was read when the plan was created.
                     MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
-                    IEnumerable<HostPhase> phases = InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd);
+                    IEnumerable<HostComponent> phases = InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd);
                     await PhasesAsync(member, phases, isAlone: false, known, token);
                 }
                 catch (DisruptionDeferredException)
@@ -118,10 +118,10 @@ internal sealed class MemberRunner(
     // Runs the installation phases on one host, in order. A phase is a group of steps, such as the steps that configure the kubelet. If the
     // host has no etcd yet, a phase may start while the previous phase is still waiting, for example for the kubelet to start.
     private async Task PhasesAsync(
-        EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
+        EtcdMember member, IEnumerable<HostComponent> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
         List<Task> begun = [];
-        foreach (HostPhase phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Phase == p.PlanPhase)))
+        foreach (HostComponent phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Component == p.Kind)))
         {
             TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -147,9 +147,9 @@ internal sealed class MemberRunner(
 
     // Runs one installation phase, such as the kubelet configuration, on one host. The phase may restart a running etcd only if isAlone is
     // true, which means that no other member is being changed at the same time.
-    private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
+    private async Task PhaseAsync(EtcdMember member, HostComponent phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
-        EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
+        EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Component == phase.Kind)];
         failures.Events.Progress(member, phase.ProgressText);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         MemberTarget target = request.Target(member, session);

@@ -17,13 +17,13 @@ internal sealed class PlanBuilder(
         EtcdPlanStep[][] found =
         [
             .. hosts.Select(host => host.Changes.Where(c => c.Change.Change != EtcdChange.Unchanged)
-                .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
+                .Select(c => Step(host, c.Component, c.Change)).ToArray()),
         ];
 
         // Sort the plan's steps into two groups. The first group contains the steps for hosts on which no running etcd is restarted or
         // stopped. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
         // second group contains the steps for the remaining hosts, which are changed one at a time.
-        EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
+        EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Component)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
     }
@@ -35,13 +35,13 @@ internal sealed class PlanBuilder(
     public static string StateSha256(HostState state) => Sha256Sum.Of(string.Concat(state.Paths.OrderBy(p => p.Key, StringComparer.Ordinal)
         .Select(p => $"{p.Key}|{p.Value.Kind}|{p.Value.Owner}|{StepChange.Octal(p.Value.Mode)}|{p.Value.Sha256}\n")));
 
-    private EtcdPlanStep Step(MemberChanges host, EtcdPlanPhase phase, StepChange change)
+    private EtcdPlanStep Step(MemberChanges host, EtcdComponent phase, StepChange change)
     {
         bool isUnit = change.Step is UnitStep;
         return new EtcdPlanStep
         {
             Number = 0,
-            Phase = phase,
+            Component = phase,
             Member = host.Host.Member,
             HostName = host.Host.HostName,
             Action = change.Step.Action,
@@ -86,7 +86,7 @@ internal sealed class PlanBuilder(
             ? TextDiff.Unified(text, Encoding.UTF8.GetString(file.Content.Span))
             : "";
 
-    private string QuorumEffect(MemberChanges host, StepChange change, EtcdPlanPhase phase)
+    private string QuorumEffect(MemberChanges host, StepChange change, EtcdComponent phase)
     {
         string name = host.Host.Member.Name;
         bool isRunning = host.Host.IsEtcdRunning;
@@ -99,7 +99,7 @@ internal sealed class PlanBuilder(
                     + $"and quorum needs {(members / 2) + 1}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
                 => $"etcd on {name} keeps running while the kubelet restarts",
-            { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)
+            { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdComponent.Files && IsCertificate(change.Path)
                 => $"etcd on {name} reloads this file at its next TLS handshake, without a restart",
             _ => "",
         };

@@ -98,7 +98,7 @@ internal static class PlanDrift
 
     // Checks whether a plan step writes a certificate or key that will be generated when the plan is executed. Such a file has random
     // content, so it is the only kind of file whose hash the plan cannot contain.
-    private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
+    private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Component: EtcdComponent.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
     // Checks whether a step of a newly computed plan differs from the same step of the saved plan, either in its kind of change or in the
@@ -106,7 +106,7 @@ internal static class PlanDrift
     // normally changes when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
-            && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
+            && planned is not { Component: EtcdComponent.StagingFolder, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
     // Compares a newly computed plan step with the same step in the saved plan. Returns true if the step restarts etcd, and the two plans

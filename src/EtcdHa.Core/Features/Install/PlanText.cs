@@ -57,7 +57,7 @@ internal static class PlanText
             { Owner: { } owner, Mode: { } mode } => $" ({owner} {mode})",
             _ => "",
         };
-        string what = step.Phase == EtcdPlanPhase.Workstation ? $"{step.Action}: {step.Target}" : step.Target;
+        string what = step.Component == EtcdComponent.StagingFolder ? $"{step.Action}: {step.Target}" : step.Target;
         return $"{sign} {what}{after}: {step.Reason}";
     }
 

@@ -43,7 +43,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     /// <summary>Returns the part of a plan that defragments the given members, one at a time.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
-        Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
+        Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumAction.Defragment, members, token)],
         Pending = Change.On(
             members,
             policy.IsOffline ? "stop etcd, defragment its database, and start etcd again"
@@ -70,7 +70,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
                 context.Events.Detail(await RunAsync(member, token) with { StagingPath = context.StagingPath });
             },
             cancellationToken,
-            step: EtcdQuorumStep.Defragment);
+            step: EtcdQuorumAction.Defragment);
     }
 
     private async Task<EtcdDefragmentation> RunAsync(EtcdMember member, CancellationToken cancellationToken)

@@ -9,7 +9,7 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
 {
     public override bool WritesStagingFolder => false;
 
-    private Disruption Stop => new(EtcdQuorumStep.Stop, members);
+    private Disruption Stop => new(EtcdQuorumAction.Stop, members);
 
     protected override ProcedurePlan Plan(ClusterView state) => new(
         $"Stop members of {Topology} until Start-EtcdMember ({QuorumRule.Decide(Stop, state, TimeSpan.Zero).Text})",

@@ -35,7 +35,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
                 Preconditions =
                 [
                     token => state.IsListed ? Task.CompletedTask
-                        : QuorumGuard.RequirePossibleAsync(new Disruption(EtcdQuorumStep.Add, []), token),
+                        : QuorumGuard.RequirePossibleAsync(new Disruption(EtcdQuorumAction.Add, []), token),
                     joining.RequireSafeJoinAsync,
                     token => state.IsListed ? Task.CompletedTask : joining.RequireJoinableDataAsync(isReplacement: false, token),
                     token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),

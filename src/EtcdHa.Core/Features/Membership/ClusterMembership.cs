@@ -34,7 +34,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// </summary>
     public string RemovedId { get; private set; } = "";
 
-    private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
+    private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
 
     /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
@@ -144,7 +144,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Adds the member to etcd's member list as a learner.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)
-        => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
+        => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumAction.Add, []), cancellationToken);
 
     /// <summary>
     /// Installs the member on its host as the topology describes, and waits until etcd is healthy. An error on the host is reported through
@@ -161,7 +161,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
         string id = (await WaitForCatchUpAsync(catchUp, cancellationToken)).Id!;
-        await _quorumGuard.ChangeMembersAsync(new LearnerPromoted(id), new(EtcdQuorumStep.Promote, Member), cancellationToken);
+        await _quorumGuard.ChangeMembersAsync(new LearnerPromoted(id), new(EtcdQuorumAction.Promote, Member), cancellationToken);
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 

@@ -13,7 +13,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
             RecordChange($"Set-EtcdMember -Member {member} -NewName {state.Member}") with
             {
                 Preconditions =
-                    [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumStep.Restart, [member], token)],
+                    [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumAction.Restart, [member], token)],
             },
             RestartMember(state),
             new Phase("delete-old-files", "Delete the files for the member's old name from the staging folder")

@@ -63,7 +63,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
                 IsPointOfNoReturn = true,
             }.When(state.Listed?.Id is not null),
             leaving.ClearHost("clear-old-host", isForGood: true).When(state.ChangesHost),
-            MemberCertificatesPhase.For(Context.With(joining.Topology), state.WithoutCertificates),
+            CertificateReissue.For(Context.With(joining.Topology), state.WithoutCertificates),
             joining.ClearHost("clear-host", isForGood: false),
             new("clear-corrupt-alarm", "If etcd has a CORRUPT alarm, verify that the remaining members have identical data")
             {
@@ -139,7 +139,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             DataFault = dataFault,
             HasPassedPreflight = isRecorded && there is { IsLearner: true },
             IsStarted = there is not null && ClusterView.IsHealthy(there) && dataFault is null,
-            WithoutCertificates = await MemberCertificatesPhase.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
+            WithoutCertificates = await CertificateReissue.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
     }
 

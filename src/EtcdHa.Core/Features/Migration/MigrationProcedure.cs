@@ -112,10 +112,10 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     private IEnumerable<Phase> JoinAll(MigrationState state)
     {
         List<EtcdMember> members = [.. state.Listed];
-        PhaseStep[] beforeFirst =
+        PhaseAction[] beforeFirst =
         [
             token => Context.With(Topologies.With(state.Listed)).NewQuorumGuard()
-                .RequirePossibleAsync(new Disruption(EtcdQuorumStep.Add, []), token),
+                .RequirePossibleAsync(new Disruption(EtcdQuorumAction.Add, []), token),
             token => For(Topologies.Combined, Topologies.New[0]).RequireJoinableDataAsync(isReplacement: false, token),
         ];
         IEnumerable<EtcdMember> pending = Topologies.New.Where(m => state.EntryOf(m) is not { IsLearner: false });
@@ -124,7 +124,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             members.Add(member);
             ClusterMembership joining = For(Topologies.With(members), member);
             bool hasOldData = state.WithOldData.Contains(member);
-            PhaseStep[] checks =
+            PhaseAction[] checks =
             [
                 token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),
                 hasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,

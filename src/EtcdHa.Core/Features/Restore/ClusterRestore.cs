@@ -103,7 +103,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             IsLive = request.RollsBack && state.Pending.Length > 0
                 && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
             WithoutCertificates = ca.IsStaged
-                ? await MemberCertificatesPhase.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
+                ? await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
                 : state.Members,
         };
     }

@@ -57,7 +57,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.FindToolsAsync(state, token),
             },
             state.Ca.Phase(Context.With(desired), request.NewFile),
-            MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates, state.Ca.IsStaged),
+            CertificateReissue.For(Context.With(desired), state.WithoutCertificates, state.Ca.IsStaged),
             new("prepare", "Record on the hosts that a restore is in progress")
             {
                 Pending = Change.On(open, $"create {folder}"),

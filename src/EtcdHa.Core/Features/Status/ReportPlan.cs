@@ -15,7 +15,7 @@ internal sealed class ReportPlan(EtcdPlan plan, IReadOnlyList<EtcdPlanStepResult
 internal sealed class ReportStep(EtcdPlanStep step, EtcdPlanStepResult? result)
 {
     public int Number { get; } = step.Number;
-    public string Phase { get; } = step.Phase.ToString();
+    public string Phase { get; } = step.Component.ToString();
     public string? Member { get; } = step.Member?.Name;
     public string? SshTarget { get; } = step.HostName;
     public string Action { get; } = step.Action;

@@ -100,7 +100,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         ClusterView view = await QuorumGuard.ObserveAsync(state.Running, cancellationToken);
         return state with
         {
-            Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
+            Effect = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Stop, state.Running), view, TimeSpan.Zero),
 
             // The cluster must keep its quorum if any member will still be running after the uninstall. That happens in two cases: only
             // some of the topology's members are being uninstalled, or the cluster has members that the topology does not list.

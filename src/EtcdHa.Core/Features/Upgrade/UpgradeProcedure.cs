@@ -224,7 +224,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     private Task RequireOnlyEtcdChanges(EtcdPlan? plan)
     {
         string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
-            && s.Phase is not (EtcdPlanPhase.StaticPod or EtcdPlanPhase.BackupTimer)
+            && s.Component is not (EtcdComponent.StaticPod or EtcdComponent.BackupTimer)
             && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)));
         if (others.Length > 0)
         {

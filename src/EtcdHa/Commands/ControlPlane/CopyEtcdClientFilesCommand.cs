@@ -39,7 +39,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdClientFiles))]
-public sealed class CopyEtcdClientFilesCommand : StepCommand
+public sealed class CopyEtcdClientFilesCommand : GuideCommand
 {
     private string? _directory;
 

@@ -10,7 +10,7 @@ internal static class InvocationExtensions
     /// </summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {
-        const string Switch = nameof(DisruptiveStepCommand.AllowQuorumLoss);
+        const string Switch = nameof(DisruptiveGuideCommand.AllowQuorumLoss);
         bool mayLoseQuorum =
             invocation.BoundParameters.TryGetValue(Switch, out object? given) && given is SwitchParameter { IsPresent: true };
         return RunIdentity.OfThisProcess(invocation.MyCommand.Name + (mayLoseQuorum ? $" -{Switch}" : ""), DateTimeOffset.UtcNow);

@@ -34,7 +34,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMemberFiles))]
-public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
+public sealed class CopyEtcdMemberFilesCommand : DisruptiveGuideCommand
 {
     /// <summary>Overwrites a host's CA certificate if it differs from the CA certificate in the staging folder.</summary>
     [Parameter]

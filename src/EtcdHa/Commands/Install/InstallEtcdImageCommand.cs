@@ -32,7 +32,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdImage", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdHostImage))]
-public sealed class InstallEtcdImageCommand : StepCommand
+public sealed class InstallEtcdImageCommand : GuideCommand
 {
     /// <summary>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 86400)]

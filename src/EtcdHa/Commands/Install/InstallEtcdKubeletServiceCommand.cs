@@ -43,7 +43,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdKubeletService))]
-public sealed class InstallEtcdKubeletServiceCommand : DisruptiveStepCommand
+public sealed class InstallEtcdKubeletServiceCommand : DisruptiveGuideCommand
 {
     /// <summary>How long to wait for the kubelet to start. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 600)]

@@ -33,7 +33,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdStaticPod))]
-public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
+public sealed class InstallEtcdStaticPodCommand : DisruptiveGuideCommand
 {
     /// <summary>The tool that generates the manifest: Native (EtcdHa, the default) or Kubeadm (kubeadm on the host).</summary>
     [Parameter]

@@ -6,20 +6,20 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing.
 /// Members that could not be queried do not count toward the quorum.</para>
-/// <para>Use -Step to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means
+/// <para>Use -Action to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means
 /// that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</para>
 /// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each
-/// member separately. With -Step Add, you do not need to specify -Member.</para>
+/// member separately. With -Action Add, you do not need to specify -Member.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
 /// <summary>Reboot a host only if it is safe</summary>
-/// <code>if ($topology | Test-EtcdQuorum -Member infra1 -Step Restart -Quiet) { Restart-Computer infra1 }</code>
+/// <code>if ($topology | Test-EtcdQuorum -Member infra1 -Action Restart -Quiet) { Restart-Computer infra1 }</code>
 /// <para>With -Quiet, the cmdlet returns $true only if the other members keep the quorum while infra1 restarts.</para>
 /// </example>
 /// <example>
 /// <summary>Find out which members can be stopped</summary>
-/// <code>$topology | Test-EtcdQuorum -Step Stop</code>
+/// <code>$topology | Test-EtcdQuorum -Action Stop</code>
 /// <para>Returns one row for each member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdQuorum", DefaultParameterSetName = Rows)]
@@ -32,9 +32,9 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     /// <summary>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</summary>
     [Parameter]
-    public EtcdQuorumStep Step { get; set; }
+    public EtcdQuorumAction Action { get; set; }
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if the action that -Action names is safe now.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
@@ -44,9 +44,9 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        Disruption[] disruptions = Step == EtcdQuorumStep.Add ? [new(Step, [])]
-            : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
-            : [new(Step, cluster.Members)];
+        Disruption[] disruptions = Action == EtcdQuorumAction.Add ? [new(Action, [])]
+            : Member is null ? [.. cluster.Members.Select(m => new Disruption(Action, m))]
+            : [new(Action, cluster.Members)];
         disruptions = await Task.WhenAll(
             disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];

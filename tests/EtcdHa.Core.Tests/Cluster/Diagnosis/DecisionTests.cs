@@ -142,7 +142,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
             "rule 3: another command finishes an upgrade", all, Install, AddMember, RotateCa);
         foreach (int i in all.Where(i => state.Live == state.Expected && state.Serves(i)))
         {
-            bool isAllowed = QuorumRule.Decide(new(EtcdQuorumStep.Stop, facts.Topology.Members[i]), facts.View, TimeSpan.Zero).IsAllowed;
+            bool isAllowed = QuorumRule.Decide(new(EtcdQuorumAction.Stop, facts.Topology.Members[i]), facts.View, TimeSpan.Zero).IsAllowed;
             Assert.True(!isAllowed || state.With([i], h => h with { Pod = Pod.Stopped }).Live is not null, "rule 4: a stop takes away the quorum");
         }
 

@@ -30,7 +30,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task Fault49_A_change_whose_answer_is_lost_is_seen_in_the_list_and_not_sent_again()
     {
-        ClusterView added = await ChangeAsync(new LearnerAdded(NewUrl), EtcdQuorumStep.Add, MakeAndLose);
+        ClusterView added = await ChangeAsync(new LearnerAdded(NewUrl), EtcdQuorumAction.Add, MakeAndLose);
 
         Assert.Equal("add https://10.0.0.9:2380 as a learner", Assert.Single(_sent));
         Assert.Equal((4, 3), (added.Quorum.Members.Count, added.Quorum.Voters));
@@ -41,7 +41,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         Make(new LearnerAdded(NewUrl));
 
-        ClusterView promoted = await ChangeAsync(new LearnerPromoted("9"), EtcdQuorumStep.Promote, MakeAndLose);
+        ClusterView promoted = await ChangeAsync(new LearnerPromoted("9"), EtcdQuorumAction.Promote, MakeAndLose);
 
         Assert.Equal("promote learner 9", Assert.Single(_sent));
         Assert.Equal(4, promoted.Quorum.Voters);
@@ -61,8 +61,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
             Make(change);
         }
 
-        await ChangeAsync(new MemberRemoved("2"), EtcdQuorumStep.Remove, Refuse);
-        await ChangeAsync(new MemberRemoved("2"), EtcdQuorumStep.Remove, Refuse);
+        await ChangeAsync(new MemberRemoved("2"), EtcdQuorumAction.Remove, Refuse);
+        await ChangeAsync(new MemberRemoved("2"), EtcdQuorumAction.Remove, Refuse);
 
         Assert.Equal(Enumerable.Repeat("remove member 2", 3), _sent);
     }
@@ -71,7 +71,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     public async Task A_change_that_etcd_goes_on_refusing_ends_with_its_reason()
     {
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => ChangeAsync(
-            new LearnerAdded(NewUrl), EtcdQuorumStep.Add,
+            new LearnerAdded(NewUrl), EtcdQuorumAction.Add,
             _ => throw new EtcdClusterException(EtcdError.MembershipChangeFailed, "infra0", "etcdserver: too many learner members in cluster")));
 
         Assert.Contains("too many learner members", refused.Message, StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new OperationSettings { StabilityPeriod = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
 
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
-            new MemberRemoved("2"), new Disruption(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
+            new MemberRemoved("2"), new Disruption(EtcdQuorumAction.Remove, []), TestContext.Current.CancellationToken,
             view => view.Find(Topology.Members[2]) is { ServingState: EtcdServingState.Serving } ? new(EtcdError.MemberAlreadyHealthy, "infra2") : null));
 
         Assert.Equal("MemberAlreadyHealthy", refused.ErrorId);
@@ -103,7 +103,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _hosts.DisposeAsync();
 
-    private Task<ClusterView> ChangeAsync(MemberChange change, EtcdQuorumStep step, Action<MemberChange> outcome)
+    private Task<ClusterView> ChangeAsync(MemberChange change, EtcdQuorumAction step, Action<MemberChange> outcome)
     {
         FakeHealth health = null!;
         health = new FakeHealth

@@ -314,7 +314,7 @@ public sealed class QuorumGuardTests
 
         Assert.Equal(EtcdServingState.Unknown, view.Find(cluster.Member)?.ServingState);
         Assert.Equal((1, 2), Arithmetic(cluster, view));
-        Assert.Equal(EtcdQuorumVerdict.Wait, QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
+        Assert.Equal(EtcdQuorumVerdict.Wait, QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
     }
 
     private static EtcdClusterMember Entry(string id, string name, string peerUrl) => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
@@ -364,7 +364,7 @@ public sealed class QuorumGuardTests
 
     private static (int Staying, int Quorum) Arithmetic(TestCluster cluster, ClusterView view)
     {
-        EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero);
+        EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, cluster.Member), view, TimeSpan.Zero);
         return (decision.Remaining, decision.Quorum);
     }
 

@@ -2,7 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using static EtcdHa.EtcdQuorumReason;
-using static EtcdHa.EtcdQuorumStep;
+using static EtcdHa.EtcdQuorumAction;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
@@ -23,7 +23,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("S", Remove, 1, TooFewHealthyMembers, 0, 1)]
     [InlineData("SSN", Defragment, 1, TooFewHealthyMembers, 1, 2)]
     public void Learners_count_only_when_they_are_promoted(
-        string members, EtcdQuorumStep step, int touched, EtcdQuorumReason reason, int staying, int quorum)
+        string members, EtcdQuorumAction step, int touched, EtcdQuorumReason reason, int staying, int quorum)
     {
         ClusterView view = WithLearners(members);
 
@@ -108,7 +108,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("NSSSS", Stop, 1, "", DataCorrupt)]
     [InlineData("NSSSS", Restart, 2, "", DataCorrupt)]
     public void With_corrupt_data_only_the_member_that_differs_is_removed(
-        string members, EtcdQuorumStep step, int touched, string differs, EtcdQuorumReason expected)
+        string members, EtcdQuorumAction step, int touched, string differs, EtcdQuorumReason expected)
     {
         ClusterView view = View(members) with { IsCorrupt = true };
 

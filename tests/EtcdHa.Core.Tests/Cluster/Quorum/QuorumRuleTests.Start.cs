@@ -5,7 +5,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
-using static EtcdHa.EtcdQuorumStep;
+using static EtcdHa.EtcdQuorumAction;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
@@ -65,7 +65,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("node", Add, 1, false)]
     [InlineData("forced", Add, 1, true)]
     [InlineData("", Restart, 0, false)]
-    public void A_danger_on_the_first_host_refuses_the_steps_that_it_affects(string dangers, EtcdQuorumStep step, int target, bool isRefused)
+    public void A_danger_on_the_first_host_refuses_the_steps_that_it_affects(string dangers, EtcdQuorumAction step, int target, bool isRefused)
     {
         ClusterView view = On(View("SSS"), HostWith(dangers));
 

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdQuorumReason;
-using static EtcdHa.EtcdQuorumStep;
+using static EtcdHa.EtcdQuorumAction;
 using static EtcdHa.EtcdQuorumVerdict;
 using static EtcdHa.EtcdServingState;
 
@@ -16,7 +16,7 @@ public sealed partial class QuorumRuleTests
     private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataOwnership(EtcdDataOwner.ThisMember, ""));
 
     // S serves, N does not, ? could not be asked; the step is about the first ones.
-    public static TheoryData<string, EtcdQuorumStep, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
+    public static TheoryData<string, EtcdQuorumAction, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
     {
         { "SSS", Restart, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "SSS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
@@ -64,7 +64,7 @@ public sealed partial class QuorumRuleTests
     [Theory]
     [MemberData(nameof(Cases))]
     public void A_step_is_allowed_where_enough_others_surely_serve(
-        string members, EtcdQuorumStep step, int touched, EtcdQuorumVerdict verdict, EtcdQuorumReason reason, int staying, int quorum)
+        string members, EtcdQuorumAction step, int touched, EtcdQuorumVerdict verdict, EtcdQuorumReason reason, int staying, int quorum)
     {
         ClusterView view = View(members);
 
@@ -267,7 +267,7 @@ public sealed partial class QuorumRuleTests
 
     private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view) => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);
 
-    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumStep step) => QuorumRule.Decide(new Disruption(step, view.Quorum.Topology.Members[0]), view);
+    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumAction step) => QuorumRule.Decide(new Disruption(step, view.Quorum.Topology.Members[0]), view);
 
     private static ClusterView View(string members, int? inTopology = null)
     {

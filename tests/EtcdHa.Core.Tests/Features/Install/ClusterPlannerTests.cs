@@ -31,8 +31,8 @@ public sealed class ClusterPlannerTests
         Assert.Single(cluster.Host.Traffic);
         Assert.Empty(cluster.Host.SystemctlCalls);
         Assert.Equal(Enumerable.Range(1, plan.Steps.Count), plan.Steps.Select(s => s.Number));
-        Assert.Equal(plan.Steps.OrderBy(s => s.Phase).ToArray(), plan.Steps);
-        Wording.Approve(plan.Steps.Where(s => s.Phase == EtcdPlanPhase.Workstation).Select(s => s.Action));
+        Assert.Equal(plan.Steps.OrderBy(s => s.Component).ToArray(), plan.Steps);
+        Wording.Approve(plan.Steps.Where(s => s.Component == EtcdComponent.StagingFolder).Select(s => s.Action));
         EtcdPlanStep key = plan.Steps.Single(s => s.Target == "/etc/kubernetes/pki/etcd/ca.key");
         Assert.Equal((null, null, "0600", "root:root"), (key.Before, key.After.Sha256, key.After.Mode, key.After.Owner));
         Assert.Contains($"+initialClusterToken: {plan.Topology.InitialClusterToken}\n", plan.Steps[0].Diff, StringComparison.Ordinal);

@@ -161,7 +161,7 @@ public sealed class InstallProcedureClusterTests
         EtcdRun run = await cluster.RunAsync(plan);
 
         Assert.Empty(_placed);
-        Wording.Approve(run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Phase == EtcdPlanPhase.StaticPod).Error);
+        Wording.Approve(run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Component == EtcdComponent.StaticPod).Error);
     }
 
     private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");

@@ -214,9 +214,9 @@ public sealed class InstallProcedureTests
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.StartsWith("infra0: ", run.Reason, StringComparison.Ordinal);
         Assert.Equal("HostDiskFull", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
-        Assert.All(run.Steps.Where(r => r.Step.Phase is EtcdPlanPhase.Workstation or EtcdPlanPhase.Kubelet), r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
-        Assert.All(run.Steps.Where(r => r.Step.Phase == EtcdPlanPhase.Files), r => Assert.Equal((EtcdPlanStepOutcome.Failed, "HostDiskFull"), (r.Outcome, r.ErrorId)));
-        Assert.All(run.Steps.Where(r => r.Step.Phase == EtcdPlanPhase.StaticPod), r => Assert.Equal((EtcdPlanStepOutcome.Skipped, null), (r.Outcome, r.ErrorId)));
+        Assert.All(run.Steps.Where(r => r.Step.Component is EtcdComponent.StagingFolder or EtcdComponent.Kubelet), r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
+        Assert.All(run.Steps.Where(r => r.Step.Component == EtcdComponent.Files), r => Assert.Equal((EtcdPlanStepOutcome.Failed, "HostDiskFull"), (r.Outcome, r.ErrorId)));
+        Assert.All(run.Steps.Where(r => r.Step.Component == EtcdComponent.StaticPod), r => Assert.Equal((EtcdPlanStepOutcome.Skipped, null), (r.Outcome, r.ErrorId)));
         Assert.False(File.Exists(cluster.Host[MemberSteps.ManifestPath]));
 
         cluster.Host.Install("mv", "exec /usr/bin/mv \"$@\"");

@@ -18,10 +18,10 @@ public sealed class PlanDocumentTests
         Hosts = [new EtcdPlanHost { Member = Samples.Page().Members[1], HostName = "ubuntu@10.0.0.7", StateSha256 = "00", IsEtcdRunning = true, KubeletVersion = "v1.36.3" }],
         Steps =
         [
-            new EtcdPlanStep { Number = 1, Phase = EtcdPlanPhase.Workstation, Action = "Write the topology", Target = "/tmp/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
+            new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Action = "Write the topology", Target = "/tmp/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
             new EtcdPlanStep
             {
-                Number = 2, Phase = EtcdPlanPhase.StaticPod, Member = Samples.Page().Members[1], HostName = "ubuntu@10.0.0.7", Action = "Place file", Target = MemberSteps.ManifestPath,
+                Number = 2, Component = EtcdComponent.StaticPod, Member = Samples.Page().Members[1], HostName = "ubuntu@10.0.0.7", Action = "Place file", Target = MemberSteps.ManifestPath,
                 Change = EtcdChange.Updated, Before = new() { Sha256 = "aa", Owner = "root:root", Mode = "0644" }, After = new() { Sha256 = "bb", Owner = "root:root", Mode = "0600" },
                 Diff = "@@ -1,1 +1,1 @@\n-a\n+b\n", RestartsEtcd = true, IsDisruptive = true, QuorumEffect = "etcd restarts", Reason = "content differs",
             },

@@ -21,7 +21,7 @@ public sealed class PlanDriftTests
         [
             new EtcdPlanStep
             {
-                Number = 1, Phase = EtcdPlanPhase.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.6", Action = "Place file",
+                Number = 1, Component = EtcdComponent.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.6", Action = "Place file",
                 Target = MemberSteps.ManifestPath, Change = EtcdChange.Updated, Reason = "content differs",
                 Before = new() { Sha256 = "aa" }, After = new() { Sha256 = "bb" }, Diff = "-a\n+b\n", RestartsEtcd = true, QuorumEffect = Restart,
             },

@@ -134,7 +134,7 @@ public sealed class EtcdMaintenanceTests
             Assert.Equal(2, (await RemoveAsync(topology.Members[1])).Quorum.Voters);
 
             Task<ClusterView> RemoveAsync(EtcdMember member)
-                => quorumGuard.ChangeMembersAsync(new MemberRemoved(view.Find(member)!.Id!), new Disruption(EtcdQuorumStep.Remove, member), Token);
+                => quorumGuard.ChangeMembersAsync(new MemberRemoved(view.Find(member)!.Id!), new Disruption(EtcdQuorumAction.Remove, member), Token);
         });
     }
 

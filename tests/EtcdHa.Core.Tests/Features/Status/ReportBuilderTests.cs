@@ -93,7 +93,7 @@ public sealed class ReportBuilderTests
     [Fact]
     public void The_plan_of_a_run_has_the_outcome_and_time_of_each_step()
     {
-        EtcdPlan plan = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0, EtcdPlanPhase.Kubelet), SampleReport.Step(2, 0), SampleReport.Step(3, 1), SampleReport.Step(4, 2));
+        EtcdPlan plan = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0, EtcdComponent.Kubelet), SampleReport.Step(2, 0), SampleReport.Step(3, 1), SampleReport.Step(4, 2));
         EtcdRun run = SampleReport.Run(
             plan, EtcdRunOutcome.Partial, EtcdPlanStepOutcome.Done, EtcdPlanStepOutcome.AlreadyDone, EtcdPlanStepOutcome.Failed, EtcdPlanStepOutcome.Skipped);
 

@@ -81,19 +81,19 @@ internal static class SampleReport
     };
 
     /// <summary>A manifest that differs, in text too.</summary>
-    public static EtcdPlanStep Step(int number, int member, EtcdPlanPhase phase = EtcdPlanPhase.StaticPod) => new()
+    public static EtcdPlanStep Step(int number, int member, EtcdComponent phase = EtcdComponent.StaticPod) => new()
     {
         Number = number,
-        Phase = phase,
+        Component = phase,
         Member = Topology.Members[member],
         HostName = "ubuntu@" + Topology.Members[member].Address,
-        Action = phase == EtcdPlanPhase.Kubelet ? "Restart unit" : "Place file",
-        Target = phase == EtcdPlanPhase.Kubelet ? "kubelet.service" : "/etc/kubernetes/manifests/etcd.yaml",
-        Change = phase == EtcdPlanPhase.Kubelet ? EtcdChange.Restarted : EtcdChange.Updated,
+        Action = phase == EtcdComponent.Kubelet ? "Restart unit" : "Place file",
+        Target = phase == EtcdComponent.Kubelet ? "kubelet.service" : "/etc/kubernetes/manifests/etcd.yaml",
+        Change = phase == EtcdComponent.Kubelet ? EtcdChange.Restarted : EtcdChange.Updated,
         Before = new EtcdPlanState { Sha256 = new string('7', 64), Owner = "root:root", Mode = "0644" },
         After = new EtcdPlanState { Owner = "root:root", Mode = "0600" },
         Diff = "-    value: hunter2",
-        RestartsUnit = phase == EtcdPlanPhase.Kubelet ? "kubelet.service" : null,
+        RestartsUnit = phase == EtcdComponent.Kubelet ? "kubelet.service" : null,
         RestartsEtcd = true,
         QuorumEffect = "2 of 3 members stay up",
         Reason = "content differs",

@@ -115,7 +115,7 @@ public sealed class PipelineContractTests : CommandTest
     public void What_is_about_a_whole_cluster_binds_the_topology_and_means_all_members(string type)
     {
         var plan = new EtcdPlan { Topology = _topology, StagingPath = Folder["elsewhere"], CreatedAt = default, Hosts = [], Steps = [], KeepsQuorum = true };
-        var step = new EtcdPlanStep { Number = 1, Phase = default, Action = "a", Target = "/t", Change = default, After = new(), Reason = "r", Member = _topology.Members[1] };
+        var step = new EtcdPlanStep { Number = 1, Component = default, Action = "a", Target = "/t", Change = default, After = new(), Reason = "r", Member = _topology.Members[1] };
         Session.Runspace.SessionStateProxy.SetVariable("result", type switch
         {
             nameof(EtcdPlan) => plan,

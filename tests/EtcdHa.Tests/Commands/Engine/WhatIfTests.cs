@@ -121,7 +121,7 @@ public sealed class WhatIfTests : CommandTest
         CreatedAt = DateTimeOffset.UnixEpoch,
         Hosts = [new EtcdPlanHost { Member = topology.Members[0], HostName = "ubuntu@10.0.0.6", StateSha256 = "", IsEtcdRunning = false }],
         KeepsQuorum = true,
-        Steps = [new EtcdPlanStep { Number = 1, Phase = EtcdPlanPhase.Workstation, Member = topology.Members[0], Action = "Write file", Target = "etcd.yaml", Change = EtcdChange.Created, After = new EtcdPlanState(), Reason = "absent" }],
+        Steps = [new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Member = topology.Members[0], Action = "Write file", Target = "etcd.yaml", Change = EtcdChange.Created, After = new EtcdPlanState(), Reason = "absent" }],
     };
 
     private int CountQuestions(string script)

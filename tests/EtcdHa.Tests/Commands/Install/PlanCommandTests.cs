@@ -168,10 +168,10 @@ public sealed class PlanCommandTests : CommandTest
         Hosts = [new EtcdPlanHost { Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", StateSha256 = "00", IsEtcdRunning = true }],
         Steps =
         [
-            new EtcdPlanStep { Number = 1, Phase = EtcdPlanPhase.Workstation, Action = "Write the topology", Target = "/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
+            new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Action = "Write the topology", Target = "/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
             new EtcdPlanStep
             {
-                Number = 2, Phase = EtcdPlanPhase.StaticPod, Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
+                Number = 2, Component = EtcdComponent.StaticPod, Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
                 Change = EtcdChange.Updated, After = new() { Owner = "root:root", Mode = "0600" }, RestartsEtcd = true, IsDisruptive = true, Reason = "content differs",
             },
         ],

@@ -114,7 +114,7 @@ public sealed class ExportEtcdReportTests : CommandTest
         EtcdPlanStep Step(int number) => new()
         {
             Number = number,
-            Phase = EtcdPlanPhase.Files,
+            Component = EtcdComponent.Files,
             Member = topology.Members[0],
             Action = "Place file",
             Target = "/etc/kubernetes/pki/etcd/ca.crt",

@@ -35,7 +35,7 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         EtcdPlan plan = session.Run("$topology | Get-EtcdPlan").RequireNoErrors().As<EtcdPlan>().Single();
         Assert.All(differences, d => Assert.Contains($"infra0, infra1, infra2: {d.Difference}", imported.Warnings[^1], StringComparison.Ordinal));
         Assert.Equal(differences.Select(d => (d.Member.Name, d.Target)), plan.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => (s.Member!.Name, s.Target)));
-        Assert.All(plan.Steps, step => Assert.True(step.Change == EtcdChange.Unchanged || step.Phase == EtcdPlanPhase.Kubelet, $"{step}"));
+        Assert.All(plan.Steps, step => Assert.True(step.Change == EtcdChange.Unchanged || step.Component == EtcdComponent.Kubelet, $"{step}"));
         session.Run("$topology | Install-EtcdCluster -WhatIf").RequireNoErrors();
         Assert.Equal(before, hosts.Select(h => h.Fingerprint() + h.Processes()));
         Assert.Empty(Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));

@@ -6,15 +6,15 @@ using EtcdHa.Core.Host.BackupTimer;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Installs the backup timer, if the topology has a backup schedule.</summary>
-internal sealed class BackupTimerPhase : HostPhase
+internal sealed class BackupTimerComponent : HostComponent
 {
-    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.BackupTimer;
+    public override EtcdComponent Kind => EtcdComponent.BackupTimer;
     public override string ProgressText => "Installing the backup timer";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target)
         => new HostQuery?[] { QueryOf(target), CopyProblemOf(target) }.OfType<HostQuery>();
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
     {
         // This is only a warning, because a restore or a repair must not fail for a missing copy program or missing credentials.
         if (CopyProblemOf(facts.Target) is { } query && facts.Answer.Of(query) is { } problem)

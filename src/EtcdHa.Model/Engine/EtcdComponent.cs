@@ -1,12 +1,12 @@
 namespace EtcdHa;
 
 /// <summary>The phases of an installation, in the order in which a plan runs them.</summary>
-public enum EtcdPlanPhase
+public enum EtcdComponent
 {
     /// <summary>
     /// The installation phase that writes the topology, the kubeadm configurations and the certificates to the staging folder.
     /// </summary>
-    Workstation,
+    StagingFolder,
 
     /// <summary>
     /// The part of an installation that sets up the kubelet to run etcd. It writes the kubelet's systemd drop-in and configuration file,

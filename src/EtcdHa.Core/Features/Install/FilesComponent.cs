@@ -7,14 +7,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Copies kubeadmcfg.yaml and the pki directory to the host.</summary>
-internal sealed class FilesPhase : HostPhase
+internal sealed class FilesComponent : HostComponent
 {
-    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.Files;
+    public override EtcdComponent Kind => EtcdComponent.Files;
     public override string ProgressText => "Copying files";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [MemberFilesChecker.Query(target, target.Expected(), default)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
     {
         RequireKeptKeys(facts, staged);
         IReadOnlyList<StepChange> changes =

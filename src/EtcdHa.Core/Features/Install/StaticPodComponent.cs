@@ -5,15 +5,15 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Creates the data directory and the static pod manifest, so that the kubelet starts etcd.</summary>
-internal sealed class StaticPodPhase : HostPhase
+internal sealed class StaticPodComponent : HostComponent
 {
-    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.StaticPod;
+    public override EtcdComponent Kind => EtcdComponent.StaticPod;
     public override string ProgressText => "Writing the manifest";
     public override bool StartsEtcd => true;
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => StaticPodInstaller.Queries(target);
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
     {
         findings.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
         return StaticPodInstaller.Decide(facts.Target, facts.Answer);

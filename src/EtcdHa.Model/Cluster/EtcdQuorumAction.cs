@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>An action on a member that can affect quorum.</summary>
-public enum EtcdQuorumStep
+public enum EtcdQuorumAction
 {
     /// <summary>Restart the member. It is briefly unavailable.</summary>
     Restart,

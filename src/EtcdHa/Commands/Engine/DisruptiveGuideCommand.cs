@@ -6,7 +6,7 @@ namespace EtcdHa.Commands;
 /// <summary>
 /// The base class of cmdlets that run one installation step and may stop or restart a running etcd member while doing so.
 /// </summary>
-public abstract class DisruptiveStepCommand : StepCommand
+public abstract class DisruptiveGuideCommand : GuideCommand
 {
     private bool _confirmsPlan;
 

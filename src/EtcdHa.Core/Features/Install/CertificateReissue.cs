@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Install;
 /// existing certificates contain an old IP address, or if their private keys are lost. The keys are lost if the member's host is lost and
 /// the staging folder has no copy. The staging folder has no copy after Import-EtcdCluster or Remove-EtcdStaging.
 /// </summary>
-internal static class MemberCertificatesPhase
+internal static class CertificateReissue
 {
     /// <summary>
     /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their private keys
@@ -36,7 +36,7 @@ internal static class MemberCertificatesPhase
         {
             Preconditions =
             [
-                .. members.Select(member => (PhaseStep)(token => Task.Run(
+                .. members.Select(member => (PhaseAction)(token => Task.Run(
                     isCaStaged ? Of(context, member).RequireSigner : () => member.RequireIssuable(context.Topology), token))),
             ],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],

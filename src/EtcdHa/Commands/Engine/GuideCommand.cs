@@ -11,7 +11,7 @@ namespace EtcdHa.Commands;
 /// <see cref="ProcedureCommand"/>, such a cmdlet writes one result per host, and a non-terminating error for each failed host. The next
 /// cmdlet in the pipeline then continues with the remaining hosts.
 /// </summary>
-public abstract class StepCommand : ClusterCommand
+public abstract class GuideCommand : ClusterCommand
 {
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();

@@ -7,14 +7,14 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>
 /// Configures the kubelet as the service manager for etcd: writes the drop-in and configuration, and restarts the kubelet.
 /// </summary>
-internal sealed class KubeletPhase : HostPhase
+internal sealed class KubeletComponent : HostComponent
 {
-    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.Kubelet;
+    public override EtcdComponent Kind => EtcdComponent.Kubelet;
     public override string ProgressText => "Configuring the kubelet";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [KubeletInstaller.Query(target, target.Kubelet)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
     {
         KubeletDecision kubelet = facts.Answer.Of(KubeletInstaller.Query(facts.Target, facts.Target.Kubelet));
         findings.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));
