@@ -78,13 +78,13 @@ function Invoke-Quietly {
     }
 }
 
-function New-Action {
+function New-Step {
     param([string] $Name, [string[]] $Command, [string] $Lane, [switch] $Optional)
     @{ Name = $Name; Command = $Command; Lane = $Lane; NoReport = $true; Optional = $Optional }
 }
 
 # Runs set-up steps at the same time, and stops the build if a required one fails. The others finish first, because a killed apt needs repair.
-function Invoke-Action {
+function Invoke-Step {
     param([hashtable[]] $Step)
     $required = $Step.Where({ -not $_.Optional }).Name
     $failed = Invoke-Job $Step "$root/output/logs" -ThrottleLimit 4 | Where-Object { $_.Outcome -eq 'Failed' -and $_.Job -in $required }
@@ -124,7 +124,7 @@ function New-LabStep {
     param([string] $Name, [int] $HostCount)
     $command = Get-Lab $Name
     Invoke-Quietly @command down
-    New-Action $Name ($command + 'up', '--hosts', $HostCount) -Lane lab
+    New-Step $Name ($command + 'up', '--hosts', $HostCount) -Lane lab
 }
 
 function Complete-Test {

@@ -4054,221 +4054,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Export-EtcdPlan</command:name>
-      <command:verb>Export</command:verb>
-      <command:noun>EtcdPlan</command:noun>
-      <maml:description>
-        <maml:para>Saves a plan to a JSON file so that it can be reviewed and run later.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The same plan always produces an identical file. The file has a fixed field order and LF line endings, and is encoded as UTF-8 without a byte order mark. It contains no secrets: keys and certificates appear only as hashes.</maml:para>
-      <maml:para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses to run the plan if the hosts have changed since the plan was created.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Export-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The path of the JSON file to save the plan to. Wildcards are not expanded.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Plan</maml:name>
-          <maml:description>
-            <maml:para>The plan from Get-EtcdPlan.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdPlan</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdPlan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Overwrites an existing file that has different content.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PassThru</maml:name>
-          <maml:description>
-            <maml:para>Returns a FileInfo object for the saved plan file.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The path of the JSON file to save the plan to. Wildcards are not expanded.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-        <maml:name>Plan</maml:name>
-        <maml:description>
-          <maml:para>The plan from Get-EtcdPlan.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdPlan</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdPlan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
-        <maml:description>
-          <maml:para>Overwrites an existing file that has different content.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>PassThru</maml:name>
-        <maml:description>
-          <maml:para>Returns a FileInfo object for the saved plan file.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdPlan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>System.IO.FileInfo</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Save a plan and run it later ----------</maml:title>
-        <dev:code>$topology | Get-EtcdPlan | Export-EtcdPlan ./plan.json; Import-EtcdPlan ./plan.json | Invoke-EtcdPlan</dev:code>
-        <dev:remarks>
-          <maml:para>The first pipeline saves the plan. The second pipeline runs the saved plan, and can be run later by another person.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Install</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Export-EtcdReport</command:name>
       <command:verb>Export</command:verb>
       <command:noun>EtcdReport</command:noun>
@@ -4306,243 +4091,6 @@
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Format</maml:name>
-          <maml:description>
-            <maml:para>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Both</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdReportFormat</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdReportFormat</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>none</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>NoSchema</maml:name>
-          <maml:description>
-            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CertificatePath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. The default is the healthcheck-client certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client key, in PEM format. The default is the healthcheck-client key in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Overwrites existing files.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PassThru</maml:name>
-          <maml:description>
-            <maml:para>Returns the files that were written.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Export-EtcdReport</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The path of the report. Wildcards are not expanded. With -Format Both, the files get the extensions .html and .json.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Run</maml:name>
-          <maml:description>
-            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also includes the plan and the steps of that operation.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdOperation</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -4997,18 +4545,6 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-        <maml:name>Run</maml:name>
-        <maml:description>
-          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also includes the plan and the steps of that operation.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Format</maml:name>
         <maml:description>
@@ -5210,15 +4746,6 @@
         </dev:type>
         <maml:description>
           <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8240,7 +7767,7 @@
       <maml:para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each necessary change. The plan also warns about known advisories for the etcd version.</maml:para>
       <maml:para>Each step shows the host, the path or systemd unit to change, and the reason for the change. For a file, the step shows the hash, owner and mode before and after the change. For a text file that will be replaced, the step also shows a diff. A step also shows whether it restarts a systemd unit or a running etcd, and how it affects the quorum.</maml:para>
       <maml:para>The plan contains only the hashes of keys and certificates, not their content. A key or certificate that does not exist yet has no hash. For a new cluster, the cmdlet generates the initial-cluster-token and stores it in the plan.</maml:para>
-      <maml:para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan without that host, select the other members with -Member. To apply a plan, pass it to Invoke-EtcdPlan. To save a plan, use Export-EtcdPlan.</maml:para>
+      <maml:para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan without that host, select the other members with -Member. To make the changes, run Install-EtcdCluster.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10857,133 +10384,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Import-EtcdPlan</command:name>
-      <command:verb>Import</command:verb>
-      <command:noun>EtcdPlan</command:noun>
-      <maml:description>
-        <maml:para>Reads a plan that Export-EtcdPlan wrote.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The cmdlet reports an error if the plan file has an unknown field, lacks a field, or has an unsupported format version.</maml:para>
-      <maml:para>To run the imported plan, use Invoke-EtcdPlan. That cmdlet first computes a new plan from the topology and settings in the file. It refuses to run if the steps of the new plan differ from the steps in the file.</maml:para>
-      <maml:para>A plan file is not signed, so anyone who can write to the file can replace the topology and the steps. If others can write to the file, review the plan before you run it. Include the etcd image, the staging folder path and the topology in your review.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The paths of the plan files. Wildcards are allowed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-          <maml:name>LiteralPath</maml:name>
-          <maml:description>
-            <maml:para>The paths of the plan files. Wildcards are not expanded.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The paths of the plan files. Wildcards are allowed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-        <maml:name>LiteralPath</maml:name>
-        <maml:description>
-          <maml:para>The paths of the plan files. Wildcards are not expanded.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>System.String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdPlan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Review a saved plan ----------</maml:title>
-        <dev:code>Import-EtcdPlan ./plan.json</dev:code>
-        <dev:remarks>
-          <maml:para>Shows the plan in the same format as Get-EtcdPlan.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Install</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Import-EtcdTopology</command:name>
       <command:verb>Import</command:verb>
       <command:noun>EtcdTopology</command:noun>
@@ -11126,10 +10526,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet shows the same plan as Get-EtcdPlan and prompts for confirmation, unless you specify -Confirm:$false. It then runs the host checks of Test-EtcdHost and makes the planned changes. Finally, it verifies every installed file and waits until etcd is healthy. With -WhatIf, the cmdlet shows the plan and changes nothing.</maml:para>
+      <maml:para>The cmdlet runs the host checks of Test-EtcdHost, summarizes its plan, and prompts for confirmation, unless you specify -Confirm:$false. It then makes the planned changes, verifies every installed file and waits until etcd is healthy. With -WhatIf, the cmdlet shows the same details as Get-EtcdPlan, and changes nothing.</maml:para>
       <maml:para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</maml:para>
       <maml:para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun object, which lists every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property has an EtcdEndpointHealth object for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -12873,377 +12273,6 @@
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
         <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Install</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Invoke-EtcdPlan</command:name>
-      <command:verb>Invoke</command:verb>
-      <command:noun>EtcdPlan</command:noun>
-      <maml:description>
-        <maml:para>Runs a plan that Get-EtcdPlan created, and makes only the changes that the plan shows.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The cmdlet first inspects every host again. Each file on a host must either be unchanged since the plan was made, or already be in its planned state. If a file is in any other state, the cmdlet refuses to run the plan. The cmdlet also refuses a plan file that was edited. If the cmdlet is interrupted, run the same plan again to resume.</maml:para>
-      <maml:para>The cmdlet goes through the same installation phases as Install-EtcdCluster, but skips the host checks of Test-EtcdHost. All members of a new cluster start together. Running members restart one at a time, the leader last. The cmdlet then verifies every installed file and waits until etcd is healthy.</maml:para>
-      <maml:para>With -WhatIf, the cmdlet shows the plan's remaining steps and changes nothing. Some plans make the cluster lose its quorum, for example a plan that restarts the only member of a cluster. The cmdlet runs such a plan only if you specify -AllowQuorumLoss.</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
-      <maml:para>See about_EtcdHa_Install.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Invoke-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Plan</maml:name>
-          <maml:description>
-            <maml:para>The plan from Get-EtcdPlan or Import-EtcdPlan.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdPlan</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdPlan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several plans. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1; no limit with -WhatIf</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>30s</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the cluster to become healthy. The cmdlet waits before and after each restart of a running member, and again after the plan's last step. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Runs the plan even if doing so makes the cluster lose its quorum. The cmdlet still waits first, in case an unhealthy member recovers.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
-        <maml:name>Plan</maml:name>
-        <maml:description>
-          <maml:para>The plan from Get-EtcdPlan or Import-EtcdPlan.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdPlan</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdPlan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several plans. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1; no limit with -WhatIf</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletTimeout</maml:name>
-        <maml:description>
-          <maml:para>How long to wait for a kubelet to start after its restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-        <dev:type>
-          <maml:name>TimeSpan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>30s</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>HealthTimeout</maml:name>
-        <maml:description>
-          <maml:para>How long to wait for the cluster to become healthy. The cmdlet waits before and after each restart of a running member, and again after the plan's last step. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-        <dev:type>
-          <maml:name>TimeSpan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>2m</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowQuorumLoss</maml:name>
-        <maml:description>
-          <maml:para>Runs the plan even if doing so makes the cluster lose its quorum. The cmdlet still waits first, in case an unhealthy member recovers.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdPlan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Review a plan, then run it ----------</maml:title>
-        <dev:code>$plan = $topology | Get-EtcdPlan; $plan; $plan | Invoke-EtcdPlan</dev:code>
-        <dev:remarks>
-          <maml:para>Shows the plan and then runs it. The cmdlet prints a line for each installation phase.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Run a saved plan and list its steps ----------</maml:title>
-        <dev:code>(Import-EtcdPlan ./plan.json | Invoke-EtcdPlan).Details.Steps</dev:code>
-        <dev:remarks>
-          <maml:para>Shows every step with its outcome and duration.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -26557,8 +25586,8 @@
     </command:details>
     <maml:description>
       <maml:para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing. Members that could not be queried do not count toward the quorum.</maml:para>
-      <maml:para>Use -Step to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</maml:para>
-      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. With -Step Add, you do not need to specify -Member.</maml:para>
+      <maml:para>Use -Action to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</maml:para>
+      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. With -Action Add, you do not need to specify -Member.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26577,7 +25606,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Step</maml:name>
+          <maml:name>Action</maml:name>
           <maml:description>
             <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
           </maml:description>
@@ -26589,9 +25618,9 @@
             <command:parameterValue required="true" variableLength="false">Promote</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Defragment</command:parameterValue>
           </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdQuorumStep</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdQuorumAction</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdQuorumStep</maml:name>
+            <maml:name>EtcdQuorumAction</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Restart</dev:defaultValue>
@@ -26710,7 +25739,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</maml:para>
+            <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Action names is safe now.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26719,7 +25748,7 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Step</maml:name>
+          <maml:name>Action</maml:name>
           <maml:description>
             <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
           </maml:description>
@@ -26731,9 +25760,9 @@
             <command:parameterValue required="true" variableLength="false">Promote</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Defragment</command:parameterValue>
           </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdQuorumStep</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdQuorumAction</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdQuorumStep</maml:name>
+            <maml:name>EtcdQuorumAction</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>Restart</dev:defaultValue>
@@ -26852,7 +25881,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</maml:para>
+          <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Action names is safe now.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26862,13 +25891,13 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Step</maml:name>
+        <maml:name>Action</maml:name>
         <maml:description>
           <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdQuorumStep</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">EtcdQuorumAction</command:parameterValue>
         <dev:type>
-          <maml:name>EtcdQuorumStep</maml:name>
+          <maml:name>EtcdQuorumAction</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>Restart</dev:defaultValue>
@@ -27004,7 +26033,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Reboot a host only if it is safe ----------</maml:title>
-        <dev:code>if ($topology | Test-EtcdQuorum -Member infra1 -Step Restart -Quiet) { Restart-Computer infra1 }</dev:code>
+        <dev:code>if ($topology | Test-EtcdQuorum -Member infra1 -Action Restart -Quiet) { Restart-Computer infra1 }</dev:code>
         <dev:remarks>
           <maml:para>With -Quiet, the cmdlet returns $true only if the other members keep the quorum while infra1 restarts.</maml:para>
           <maml:para></maml:para>
@@ -27012,7 +26041,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Find out which members can be stopped ----------</maml:title>
-        <dev:code>$topology | Test-EtcdQuorum -Step Stop</dev:code>
+        <dev:code>$topology | Test-EtcdQuorum -Action Stop</dev:code>
         <dev:remarks>
           <maml:para>Returns one row for each member.</maml:para>
           <maml:para></maml:para>
@@ -30772,7 +29801,7 @@
       <maml:para>With -Downgrade, you can go from etcd 3.6 or later to the previous etcd minor version. The cmdlet saves a snapshot, has etcd convert its data to the older format, and then downgrades the members one at a time. Until the last member is downgraded, you can roll back with -Undo.</maml:para>
       <maml:para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</maml:para>
       <maml:para>The cmdlet records the new version in the topology file and in the staging folder. The Topology property of the returned object contains the updated topology.</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property has the health and the version of each member afterwards. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_UpgradeRollback.</maml:para>
     </maml:description>
     <command:syntax>

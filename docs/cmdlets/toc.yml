@@ -17,9 +17,6 @@
   - href: Test-EtcdHost.md
   - href: Install-EtcdCluster.md
   - href: Get-EtcdPlan.md
-  - href: Export-EtcdPlan.md
-  - href: Import-EtcdPlan.md
-  - href: Invoke-EtcdPlan.md
 - name: Install step by step
   items:
   - href: Install-EtcdKubeletService.md

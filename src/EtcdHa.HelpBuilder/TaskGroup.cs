@@ -34,7 +34,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             "Install a cluster",
             ["docs/runbooks/install.md"],
             new("Set up a High Availability etcd Cluster with kubeadm", KubeadmGuide),
-            ["Test-EtcdHost", "Install-EtcdCluster", "Get-EtcdPlan", "Export-EtcdPlan", "Import-EtcdPlan", "Invoke-EtcdPlan"]),
+            ["Test-EtcdHost", "Install-EtcdCluster", "Get-EtcdPlan"]),
         new(
             "Install step by step",
             ["docs/step-by-step.md", "docs/runbooks/install.md"],

@@ -49,16 +49,10 @@ internal static class CompactJson
     // Prepares an output object that is nested in another output object for ConvertTo-Json. The Topology and StagingPath properties of the
     // inner object are omitted, because the outer object already has them.
     private static object? Nested(object record)
-        => InFull(Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(record, p.Name))));
+        => InFull(Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(p.Name))));
 
     private static object? InFull(IDictionary values) => ToJObject is null ? values : ToJObject.Invoke(null, [values]);
 
-    private static bool IsOmittedWhenNested(object record, string property) => property switch
-    {
-        nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath) => true,
-
-        // These properties describe every file of an installation, and would add tens of kilobytes to the JSON of an operation.
-        nameof(EtcdRun.Plan) or nameof(EtcdRun.Steps) or nameof(EtcdRun.Files) => record is EtcdRun,
-        _ => false,
-    };
+    private static bool IsOmittedWhenNested(string property)
+        => property is nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath);
 }

@@ -1,10 +1,17 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace EtcdHa;
 
-/// <summary>Keeps text from hosts and files from controlling the operator's terminal.</summary>
-internal static class TerminalText
+/// <summary>Prepares text for the operator's terminal.</summary>
+internal static partial class TerminalText
 {
+    /// <summary>Continues a command on the next line, so that the operator can copy and run a wrapped command.</summary>
+    public const string Backtick = " `";
+
+    // PowerShell wraps a line that reaches the last column of a window of 100 columns.
+    private const int Width = 99;
+
     /// <summary>
     /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
     /// </summary>
@@ -14,8 +21,48 @@ internal static class TerminalText
                 [.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
             : text;
 
+    /// <summary>Breaks a line at spaces, and keeps its indentation. An indented command is continued with backticks.</summary>
+    public static IEnumerable<string> Wrap(string line)
+    {
+        string prefix = ListPrefix().Match(line).Value;
+        return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "");
+    }
+
+    /// <summary>Breaks a text at spaces, and indents the continuation lines by the length of the prefix.</summary>
+    public static IEnumerable<string> Wrap(string prefix, string text, string lineEnd)
+    {
+        int width = Width - lineEnd.Length;
+        string line = prefix;
+        foreach (string word in Word().Matches(Sanitize(text)).Select(match => match.Value))
+        {
+            if (line.Length + word.Length <= width)
+            {
+                line += word;
+                continue;
+            }
+
+            yield return line + lineEnd;
+
+            // Indent a long path less, because PowerShell would break a line that is too long inside the path.
+            line = word.TrimStart();
+            line = line.PadLeft(Math.Min(prefix.Length + line.Length, width));
+        }
+
+        yield return line;
+    }
+
     // EtcdHa's scripts use 0x1E and 0x1F as field separators. U+FEFF is the byte order mark.
     private static bool IsTerminalControl(char c)
         => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
             && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
+
+    [GeneratedRegex(@"^ *(([!-]|\d+\.) +)?")]
+    private static partial Regex ListPrefix();
+
+    [GeneratedRegex(@"^ +(\$\w+ |[A-Z][a-z]+-Etcd)")]
+    private static partial Regex IndentedCommand();
+
+    // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.
+    [GeneratedRegex(" *(('[^']*')+[^ ]*|\"(`.|[^\"`])*\"[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]
+    private static partial Regex Word();
 }

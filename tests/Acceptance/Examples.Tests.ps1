@@ -64,7 +64,6 @@ Describe 'Examples' -Tag Examples {
             Copy-Item "$pki/ca.crt", './etcd-staging/pki/etcd/ca.key' .
             Copy-Item "$pki/healthcheck-client.crt" ./client.crt
             Copy-Item "$pki/healthcheck-client.key" ./client.key
-            Get-EtcdPlan ./etcd.yaml | Export-EtcdPlan ./plan.json
         }
 
         function Save-Backup {

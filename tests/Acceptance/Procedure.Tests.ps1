@@ -56,10 +56,7 @@ Describe 'The documented procedure' {
             $shown.Trim() | Should -BeLike "*$($plan.Summary)"
             $plan.Hosts.IsEtcdRunning | Should -Be $false, $false, $false
             $staging | Should -Not -Exist
-            $file = Join-Path $TestDrive 'plan.json'
-            $plan | Export-EtcdPlan $file
-            Get-Content $file -Raw | Should -Not -MatchExactly 'PRIVATE KEY'
-            (Import-EtcdPlan $file).Summary | Should -Be $plan.Summary
+            $plan | ConvertTo-Json -Depth 5 | Should -Not -MatchExactly 'PRIVATE KEY'
         }
     }
 

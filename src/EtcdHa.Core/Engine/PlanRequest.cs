@@ -20,6 +20,11 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>The manifests to edit instead of replace, by member name. Empty if the command applies the topology.</summary>
     public IReadOnlyDictionary<string, KeptManifest> Kept { get; init; } = new Dictionary<string, KeptManifest>();
 
-    public MemberTarget Target(EtcdMember member, HostSession session)
-        => new(Topology, member, session.HostName, StagingPath) { Settings = Settings, Kept = Kept.GetValueOrDefault(member.Name) };
+    /// <param name="session">Null if the host's name is not needed.</param>
+    public MemberTarget Target(EtcdMember member, HostSession? session = null)
+        => new(Topology, member, session?.HostName ?? "", StagingPath)
+        {
+            Settings = Settings,
+            Kept = Kept.GetValueOrDefault(member.Name),
+        };
 }

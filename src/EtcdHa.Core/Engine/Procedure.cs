@@ -12,8 +12,31 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>The steps of the plan, in the order in which they run. Steps that have nothing to do are left out.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
-    /// <summary>Extra text, such as file diffs, that is shown between the plan's summary and its list of changes.</summary>
+    /// <summary>
+    /// Checks that run once, before the confirmation. They may write temporary files on the hosts, so they do not run with -WhatIf.
+    /// </summary>
+    public PhaseAction? Preflight { get; init; }
+
+    /// <summary>Text that -WhatIf shows after the summary, such as file diffs.</summary>
     public string? Details { get; init; }
+
+    /// <summary>A short form of <see cref="Details"/> for the prompt, which shows as many of its lines as fit.</summary>
+    public string? BriefDetails { get; init; }
+
+    /// <summary>Lines that the operator must read before confirming. They are never shortened.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Warnings for the prompt, in addition to those that the procedure has reported.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The sentence after "Data loss:"; null if the procedure does not touch the data.</summary>
+    public string? DataLoss { get; init; }
+
+    /// <summary>The sentence after "Downtime:"; null if only -AllowQuorumLoss can cause any.</summary>
+    public string? Downtime { get; init; }
+
+    /// <summary>Whether the plan disturbs no running member. A single step of the guide then needs no confirmation.</summary>
+    public bool IsRoutine { get; init; }
 
     /// <summary>
     /// The errors that caused hosts to be excluded from the plan. The plan runs on the remaining hosts, and these errors are reported after
@@ -28,9 +51,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public PhaseAction? Lock { get; init; }
 
     /// <summary>
-    /// Whether to postpone locking each host and starting its journal until the plan first changes that host. Set this property for a plan
-    /// that was made without inspecting the hosts. Such a plan may turn out to change nothing, and in that case no lock or journal should
-    /// be written.
+    /// Whether each host is locked at its first change, instead of all hosts in advance. The plan is then not made a second time, and a
+    /// host that needs no change gets no lock and no journal entry.
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
@@ -59,12 +81,6 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 
     /// <summary>Whether the procedure needs to write the staging folder. If false, the folder may be missing or read-only.</summary>
     public virtual bool WritesStagingFolder => true;
-
-    /// <summary>
-    /// Returns an optional result object that is appended to <see cref="EtcdOperation.Details"/>; null for none. This method is called when
-    /// the operation ends, even if it failed.
-    /// </summary>
-    public virtual object? FinalDetail(EtcdRunOutcome outcome) => null;
 
     protected ClusterContext Context => context;
 

@@ -12,28 +12,10 @@ internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
         => string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] {Phase} ({Phase.Duration.TotalSeconds:0.0} s)");
 }
 
-/// <summary>
-/// Formats the plan of a cluster operation, and the message for a failed operation, as text for the user. Lines end with LF.
-/// </summary>
+/// <summary>Formats the message for a failed procedure. Lines end with LF.</summary>
 internal static class ProcedureText
 {
     public const string NothingChanged = "Nothing was changed.";
-
-    private const string Indent = "      ";
-
-    /// <summary>
-    /// Formats the plan as text for -WhatIf and the confirmation prompt. Hosts that get the same change are listed on one line.
-    /// </summary>
-    public static string Plan(ProcedurePlan plan, ClusterContext context) => string.Join('\n', (string[])
-    [
-        plan.Summary + ".",
-        "Members: " + string.Join(", ", context.Topology.Members.Select(member => WithHost(member, context))),
-        "",
-        .. plan.Details is null ? [] : new[] { plan.Details, "" },
-        .. plan.Phases.SelectMany((phase, index) => Lines(phase, index + 1)),
-        .. plan.LeftOut.Select(failure => $"\nLeft out: {failure.Message}"),
-        "",
-    ]);
 
     /// <summary>
     /// Formats the message for a failed cluster operation. The message lists every error, what was changed, the state of the cluster, and
@@ -52,28 +34,6 @@ internal static class ProcedureText
     // can fail before the first change or after it. The last line of the failure message therefore states the outcome instead.
     private static string WithoutOutcome(EtcdOperationError error)
         => error.Message.Replace(" " + NothingChanged, "", StringComparison.Ordinal);
-
-    private static string WithHost(EtcdMember member, ClusterContext context)
-    {
-        try
-        {
-            return $"{member} ({context.Hosts.NameOf(member)})";
-        }
-        catch (EtcdSshException)
-        {
-            // This host's SSH settings are invalid, so show the member's address instead of its SSH target. The invalid settings are
-            // reported later, when the command needs to connect to the host.
-            return $"{member} ({member.Address})";
-        }
-    }
-
-    private static IEnumerable<string> Lines(Phase phase, int number) =>
-    [
-        string.Create(CultureInfo.InvariantCulture, $"{number,2}. {phase}"),
-        .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
-            .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
-        .. phase.IsPointOfNoReturn ? [Indent + "This phase is the POINT OF NO RETURN."] : Array.Empty<string>(),
-    ];
 
     private static string Progress(IReadOnlyList<EtcdPhase> phases)
     {

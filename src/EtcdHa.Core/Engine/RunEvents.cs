@@ -34,11 +34,5 @@ internal record RunEvents
     /// <summary>A callback that adds a result object to the cmdlet's output, in <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 
-    /// <summary>
-    /// A callback that asks the operator to confirm a change to hosts on which etcd is running. Its argument describes the change. A cmdlet
-    /// does not use this callback if the operator confirms the cmdlet's whole plan in advance.
-    /// </summary>
-    public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
-
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
 }

@@ -65,7 +65,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() });
 
     public void PhaseEnded(int number, bool isDone) => _journal?.Add(
-        Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPlanStepOutcome.Done : EtcdPlanStepOutcome.Failed)}" },
+        Line("done") with { Number = number, Outcome = $"{(isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed)}" },
         wait: false);
 
     public void End(EtcdRunOutcome outcome)
@@ -102,7 +102,6 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
             ProcessId = Identity.ProcessId,
             Command = Identity.Command,
             Cluster = Identity.Cluster,
-            Plan = Identity.PlanHash.Length == 0 ? null : Identity.PlanHash,
         });
     }
 

@@ -17,7 +17,7 @@ internal sealed class Runner
 
     private readonly ConcurrentQueue<Failure> _failures = [];
     private readonly ConcurrentQueue<object> _details = [];
-    private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, int> _warnings = new(StringComparer.Ordinal);
     private readonly ClusterContext _context;
     private readonly DateTimeOffset _startedAt;
     private readonly long _start;
@@ -43,7 +43,7 @@ internal sealed class Runner
             // produce the same warning.
             Warning = text =>
             {
-                if (_warnings.TryAdd(text, true))
+                if (_warnings.TryAdd(text, _warnings.Count))
                 {
                     context.Events.Warning(text);
                 }
@@ -60,7 +60,7 @@ internal sealed class Runner
     /// <returns>The result of the procedure; null if the plan was not confirmed, as with -WhatIf.</returns>
     /// <exception cref="ProcedureFailedException">A precondition was not met, a part of the plan failed, or a host was skipped.</exception>
     public static async Task<EtcdOperation?> RunAsync(
-        ClusterContext context, Func<ClusterContext, Procedure> create, Func<string, Task<bool>> confirm,
+        ClusterContext context, Func<ClusterContext, Procedure> create, Func<PlanPrompt, Task<bool>> confirm,
         CancellationToken cancellationToken)
     {
         var runner = new Runner(context);
@@ -74,7 +74,8 @@ internal sealed class Runner
         return runner._failures.IsEmpty ? result : throw new ProcedureFailedException(result, [.. runner._failures]);
     }
 
-    private async Task<EtcdRunOutcome?> RunAsync(Procedure procedure, Func<string, Task<bool>> confirm, CancellationToken cancellationToken)
+    private async Task<EtcdRunOutcome?> RunAsync(
+        Procedure procedure, Func<PlanPrompt, Task<bool>> confirm, CancellationToken cancellationToken)
     {
         if (await PlanAsync(procedure, cancellationToken) is not { } shown)
         {
@@ -88,7 +89,13 @@ internal sealed class Runner
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : hasFailed ? EtcdRunOutcome.Failed : EtcdRunOutcome.Unchanged;
         }
 
-        if (!await confirm(ProcedureText.Plan(shown, _context)))
+        if (!_context.Settings.IsDryRun && !await TryAsync(shown.Preflight, cancellationToken))
+        {
+            AddLeftOut(shown);
+            return EtcdRunOutcome.Refused;
+        }
+
+        if (!await confirm(PlanPrompt.Of(shown, _context, [.. _warnings.OrderBy(w => w.Value).Select(w => w.Key)])))
         {
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
@@ -121,6 +128,7 @@ internal sealed class Runner
     private async Task<ProcedurePlan?> PlanAsync(Procedure procedure, CancellationToken cancellationToken)
     {
         _details.Clear();
+        _context.Events.Progress(null, "Inspecting the cluster");
         ProcedurePlan plan = null!;
         if (!await TryAsync(async token => plan = await procedure.PlanAsync(token), cancellationToken))
         {
@@ -147,7 +155,7 @@ internal sealed class Runner
         _context.BeginChanges();
         PhaseAction lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
         return plan.LocksOnDemand
-            ? Task.CompletedTask
+            ? _context.Guard?.LockedAsync(cancellationToken) ?? Task.CompletedTask
             : journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
     }
 
@@ -156,7 +164,7 @@ internal sealed class Runner
     {
         // Create the plan again now that the locks are held, because the first plan may be outdated. For example, another command may have
         // changed the cluster while the confirmation prompt was open.
-        if (await PlanAsync(procedure, cancellationToken) is not { } plan)
+        if ((shown.LocksOnDemand ? shown : await PlanAsync(procedure, cancellationToken)) is not { } plan)
         {
             return EtcdRunOutcome.Refused;
         }
@@ -277,7 +285,7 @@ internal sealed class Runner
         StagingPath = _context.StagingPath,
         Outcome = outcome,
         Phases = _phases,
-        Details = procedure.FinalDetail(outcome) is { } last ? [.. _details, last] : [.. _details],
+        Details = [.. _details],
         Errors = [.. _failures.Select(failure => failure.ToError()).Distinct()],
         Quorum = outcome == EtcdRunOutcome.Failed ? await TryObserveAsync(procedure.Topology, cancellationToken) : null,
         StartedAt = _startedAt,

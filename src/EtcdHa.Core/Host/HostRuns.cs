@@ -8,6 +8,9 @@ internal static class HostRuns
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>The run that holds the host's lock; null if the host is not locked.</summary>
+    public static HostQuery<EtcdRunJournal?> Holder { get; } = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
+
     /// <summary>
     /// Returns every cmdlet execution (run) in the host's journal, including the one that holds the lock, newest first. Changes nothing.
     /// </summary>

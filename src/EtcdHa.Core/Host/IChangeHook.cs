@@ -42,12 +42,6 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
-    /// <summary>
-    /// An optional callback that tells the caller when an installation step has made its last change on the host. The caller can then start
-    /// other work while the step waits for that change to take effect.
-    /// </summary>
-    public Action? OnWaiting { get; init; }
-
     /// <summary>The current time, against which the validity periods of certificates are checked.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 

@@ -23,8 +23,11 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
 
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
 
+    /// <summary>The manifest that kubeadm on the host has generated; null if EtcdHa generates it.</summary>
+    public string? GeneratedManifest { get; init; }
+
     /// <summary>The manifest that the host should have.</summary>
-    public string Manifest => Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
+    public string Manifest => GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
 
     /// <summary>The rule for the owners and modes of the member's files.</summary>
     public AccessPolicy Access

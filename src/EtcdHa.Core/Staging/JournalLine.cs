@@ -10,8 +10,8 @@ internal sealed record JournalLine
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     /// <summary>
-    /// The event that this journal line records. The values are <c>run</c> (a cmdlet started), <c>step</c> (a plan step started),
-    /// <c>done</c> (a plan step ended), <c>end</c> (a cmdlet ended) and <c>noted</c> (the user was told that a cmdlet had been
+    /// The event that this journal line records. The values are <c>run</c> (a cmdlet started), <c>step</c> (a phase started),
+    /// <c>done</c> (a phase ended), <c>end</c> (a cmdlet ended) and <c>noted</c> (the user was told that a cmdlet had been
     /// interrupted).
     /// </summary>
     public required string Kind { get; init; }
@@ -25,17 +25,16 @@ internal sealed record JournalLine
     public int? ProcessId { get; init; }
     public string? Command { get; init; }
     public string? Cluster { get; init; }
-    public string? Plan { get; init; }
 
-    /// <summary>The number of the plan step that this journal line records; null if the line is not about a plan step.</summary>
+    /// <summary>The number of the phase that this journal line records; null if the line is not about a phase.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The host that the plan step changes; null for the workstation.</summary>
+    /// <summary>The host that the phase changes; null for the workstation.</summary>
     public string? Host { get; init; }
 
     public string? Action { get; init; }
 
-    /// <summary>How the plan step or the cmdlet execution ended. Set only on journal lines that record such an end.</summary>
+    /// <summary>How the phase or the cmdlet execution ended. Set only on journal lines that record such an end.</summary>
     public string? Outcome { get; init; }
 
     public string Write() => JsonSerializer.Serialize(this, Options);

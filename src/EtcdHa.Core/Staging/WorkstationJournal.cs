@@ -97,7 +97,7 @@ internal sealed class WorkstationJournal : IDisposable
                 HostName = step.Host ?? "workstation",
                 StartedAt = step.At,
                 EndedAt = done?.At,
-                Succeeded = done?.Outcome is nameof(EtcdPlanStepOutcome.Done) or nameof(EtcdPlanStepOutcome.AlreadyDone),
+                Succeeded = done?.Outcome is nameof(EtcdPhaseOutcome.Completed),
             };
         })];
         return new EtcdRunJournal
@@ -108,7 +108,6 @@ internal sealed class WorkstationJournal : IDisposable
             ProcessId = run.ProcessId ?? 0,
             Command = run.Command ?? "",
             Cluster = run.Cluster ?? "",
-            PlanHash = run.Plan,
             StartedAt = run.At,
             EndedAt = end?.At,
             State = end?.Outcome switch

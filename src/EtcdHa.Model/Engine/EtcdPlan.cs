@@ -6,8 +6,6 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdPlan : ICompactJson
 {
-    // Do not reorder the following properties. Their order here determines the order of the fields in a saved plan file.
-
     /// <summary>The time, in UTC, at which the hosts were inspected to create this plan.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 

@@ -9,12 +9,6 @@ public sealed record EtcdPlanHost : ICompactJson
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>
-    /// A fingerprint of the host's files at the time the plan was created, as a SHA-256 hash in lower-case hex. The hash covers the type,
-    /// owner, mode and content of every path that was inspected for the plan. It stays the same as long as those paths are unchanged.
-    /// </summary>
-    public required string StateSha256 { get; init; }
-
     /// <summary>The version that <c>kubelet --version</c> reports; null if unknown.</summary>
     public string? KubeletVersion { get; init; }
 

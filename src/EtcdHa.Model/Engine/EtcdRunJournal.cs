@@ -33,9 +33,6 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The names of the cluster's members.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The hash of the plan that the cmdlet ran; null if the cmdlet did not run a plan.</summary>
-    public string? PlanHash { get; init; }
-
     /// <summary>The state of this execution of the cmdlet, such as Running, Completed or Interrupted.</summary>
     public required EtcdRunState State { get; init; }
 

@@ -10,8 +10,6 @@ namespace EtcdHa.Formatting;
 /// <summary>Formats values for the views in Views.xml. Scripts should use the typed properties instead.</summary>
 public static class Display
 {
-    private const string Planned = "Plan: ";
-
     // The text that is displayed for an SSH setting that is null. Such a setting is inherited from the topology or from OpenSSH. An empty
     // table cell would wrongly suggest that the setting has no value.
     private const string Default = "default";
@@ -61,12 +59,12 @@ public static class Display
     /// </summary>
     public static string Tone(object value) => value switch
     {
-        false or EtcdCheckSeverity.Error or EtcdPlanStepOutcome.Failed or EtcdRunOutcome.Failed or EtcdRunState.Failed
+        false or EtcdCheckSeverity.Error or EtcdRunOutcome.Failed or EtcdRunState.Failed
             or EtcdQuorumVerdict.Deny or EtcdServingState.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
             or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotHashCheck.Mismatch or >= EtcdCertificateState.SanMissing
             or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or EtcdAlarmKind or >= EtcdDataState.NoMajority
             or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed => "Error",
-        EtcdCheckSeverity.Warning or EtcdPlanStepOutcome.Skipped or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
+        EtcdCheckSeverity.Warning or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
             or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotHashCheck.Compacted
             or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Healthy
@@ -192,30 +190,6 @@ public static class Display
 
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
-
-    /// <summary>Returns a one-line summary of the plan that was executed.</summary>
-    public static string Summary(EtcdRun run)
-    {
-        string summary = run.Plan.Summary;
-        return summary.StartsWith(Planned, StringComparison.Ordinal) ? summary[Planned.Length..] : summary;
-    }
-
-    /// <summary>
-    /// Formats a plan step, such as <c>infra0: Created /etc/kubernetes/pki/etcd/ca.crt</c>. If the step failed, its error is appended.
-    /// </summary>
-    public static string StepAndError(EtcdPlanStepResult result)
-        => result.Outcome == EtcdPlanStepOutcome.Failed ? $"{result.Step}: {result.Error}" : $"{result.Step}";
-
-    /// <summary>Formats how many steps of an executed plan ended with each outcome, such as <c>69 Done, 1 Failed</c>.</summary>
-    public static string StepCounts(EtcdRun run)
-        => run.Steps.Count == 0 ? "none"
-            : Joined(run.Steps.GroupBy(s => s.Outcome).OrderBy(g => g.Key).Select(g => $"{g.Count()} {g.Key}"));
-
-    /// <summary>Formats how many of the files that were checked after an installation are valid, such as <c>36 of 36 valid</c>.</summary>
-    public static string FileCounts(EtcdRun run) => $"{run.Files.Count(f => f.Passed)} of {run.Files.Count} valid";
-
-    /// <summary>Formats how many etcd endpoints were healthy after a plan was executed, such as <c>3 of 3 healthy</c>.</summary>
-    public static string HealthCounts(EtcdRun run) => $"{run.Health.Count(h => h.Healthy)} of {run.Health.Count} healthy";
 
     /// <summary>
     /// Formats what a preflight check found on a host. If the check reports a warning or an error, the remedy is appended.

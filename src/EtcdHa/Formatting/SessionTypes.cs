@@ -20,8 +20,6 @@ internal static class SessionTypes
         (typeof(EtcdPlan), "Warning", nameof(EtcdPlan.Warnings)),
         (typeof(EtcdPlan), "Host", nameof(EtcdPlan.Hosts)),
         (typeof(EtcdPlan), "Step", nameof(EtcdPlan.Steps)),
-        (typeof(EtcdRun), "Step", nameof(EtcdRun.Steps)),
-        (typeof(EtcdRun), "FileCheck", nameof(EtcdRun.Files)),
         (typeof(EtcdFileCheck), "Finding", nameof(EtcdFileCheck.Findings)),
         (typeof(EtcdEndpointHealth), "Alarm", nameof(EtcdEndpointHealth.Alarms)),
         (typeof(EtcdQuorum), "Problem", nameof(EtcdQuorum.Problems)),

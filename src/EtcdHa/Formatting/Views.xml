@@ -419,11 +419,6 @@
     <Column>Change</Column>
     <Column Row="PlannedTargetAndReason">Target</Column>
   </Table>
-  <Table Type="EtcdPlanStepResult" Wrap="true">
-    <Column Width="11" Tone="true">Outcome</Column>
-    <Column Width="8" As="Took" Align="Right">Duration</Column>
-    <Column Row="StepAndError">Step</Column>
-  </Table>
   <Text Type="EtcdOperation">
     $format = { $args[0] | Out-String -Width 99 }
     $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, $format) : "$_"
@@ -434,17 +429,6 @@
     <Column As="Took">Duration</Column>
     <Column>Description</Column>
   </Table>
-  <List Type="EtcdRun">
-    <Column Tone="true">Outcome</Column>
-    <Column Optional="true">Reason</Column>
-    <Column Row="Summary">Plan</Column>
-    <Column Row="StepCounts">Steps</Column>
-    <Column Row="FileCounts" Optional="true">Files</Column>
-    <Column Row="HealthCounts" Optional="true">Health</Column>
-    <Column As="Moment">StartedAt</Column>
-    <Column As="Took">Duration</Column>
-    <Column>RunId</Column>
-  </List>
   <Table Type="EtcdDifference" Group="Member" Wrap="true">
     <Column Tone="true">Severity</Column>
     <Column>Kind</Column>

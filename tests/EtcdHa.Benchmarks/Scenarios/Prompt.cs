@@ -40,7 +40,7 @@ internal sealed class Prompt : IDisposable
         string? answer;
         do
         {
-            // A procedure first prints a line for each phase, such as "[1/5] preflight: Completed".
+            // A procedure first prints a line for each phase, such as "[1/5] create-configs: Completed".
             answer = await _pwsh.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(10));
         }
         while (answer is ['[', ..]);

@@ -3,7 +3,7 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>What is done with a cluster that runs.</summary>
 internal static class RunningCluster
 {
-    private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw $_.Details.Plan } }";
+    private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
 
     public static async IAsyncEnumerable<Row> LooksAsync(Bench bench)
     {

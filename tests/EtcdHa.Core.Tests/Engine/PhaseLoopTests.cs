@@ -10,9 +10,8 @@ public sealed class PhaseLoopTests
     private const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    // InstallPhase is a second loop beside the runner. ARCHITECTURE.md describes what it leaves out.
     [Fact]
-    public void Only_the_runner_and_the_nested_install_read_the_action_of_a_phase()
+    public void Only_the_runner_reads_the_action_of_a_phase()
     {
         MethodInfo getter = typeof(Phase).GetProperty(nameof(Phase.Apply))!.GetMethod!;
         byte[] call = [(byte)OpCodes.Callvirt.Value, .. BitConverter.GetBytes(getter.MetadataToken)];
@@ -23,7 +22,7 @@ public sealed class PhaseLoopTests
             where method.GetMethodBody()?.GetILAsByteArray() is { } code && code.AsSpan().IndexOf(call) >= 0
             select Outermost(type).Name;
 
-        Assert.Equal(["InstallPhase", "Runner"], readers.Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(["Runner"], readers.Distinct().Order(StringComparer.Ordinal));
     }
 
     // The compiler puts lambdas and async methods into nested types.

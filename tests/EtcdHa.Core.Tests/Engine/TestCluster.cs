@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
@@ -65,6 +66,10 @@ internal sealed class TestCluster : IAsyncDisposable
     public string StagingPath => _folder["staging"];
 
     public Dictionary<EtcdMember, Exception> Failures { get; } = [];
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
+    public List<PlanPrompt> Prompts { get; } = [];
 
     public RunEvents Events => new() { HostFailed = (member, error) => Failures[member] = error };
 
@@ -146,7 +151,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         await using ClusterHosts hosts = Connections();
-        return (await new ClusterPlanner(Context(hosts, health)).PlanAsync(Request(settings), TestContext.Current.CancellationToken)).Plan;
+        return (await new ClusterPlanner(Context(hosts, health)).PlanAsync(Request(settings), TestContext.Current.CancellationToken)).CompletePlan;
     }
 
     public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
@@ -156,21 +161,29 @@ internal sealed class TestCluster : IAsyncDisposable
         return Assert.IsType<EtcdPlan>(plan);
     }
 
-    /// <summary>Runs a plan as Invoke-EtcdPlan does. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.</summary>
-    public async Task<EtcdRun> RunAsync(EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, CancellationToken cancellationToken = default)
+    /// <summary>Runs Install-EtcdCluster with the plan's topology. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.</summary>
+    /// <param name="atPrompt">Runs while the operator would read the plan.</param>
+    public Task<EtcdOperation> RunAsync(
+        EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, Action? atPrompt = null,
+        CancellationToken cancellationToken = default)
+        => RunAsync(
+            context => new InstallProcedure(context, Request(plan.Settings) with { Topology = plan.Topology }), verbose, health, mayLoseQuorum, atPrompt,
+            cancellationToken);
+
+    public async Task<EtcdOperation> RunAsync(
+        Func<ClusterContext, Procedure> create, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false,
+        Action? atPrompt = null, CancellationToken cancellationToken = default)
     {
         await using ClusterHosts hosts = Connections();
         ClusterContext context = Context(hosts, health).WithRun() with
         {
             Settings = Settings with { MayLoseQuorum = mayLoseQuorum },
-            Events = new() { Verbose = verbose ?? (_ => { }) },
+            Events = new() { Verbose = verbose ?? (_ => { }), Warning = Warnings.Enqueue },
         };
         try
         {
-            EtcdOperation? operation = await Runner.RunAsync(
-                context, run => new InstallProcedure(run, plan), _ => Task.FromResult(true),
-                cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken);
-            return (EtcdRun)operation!.Details.Single();
+            return (await Runner.RunAsync(
+                context, create, ConfirmAsync, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken))!;
         }
         catch (ProcedureFailedException e)
         {
@@ -179,7 +192,14 @@ internal sealed class TestCluster : IAsyncDisposable
                 Failures[failure.Member ?? throw failure.Error] = failure.Error;
             }
 
-            return (EtcdRun)e.Operation.Details.Single();
+            return e.Operation;
+        }
+
+        Task<bool> ConfirmAsync(PlanPrompt prompt)
+        {
+            Prompts.Add(prompt);
+            atPrompt?.Invoke();
+            return Task.FromResult(true);
         }
     }
 

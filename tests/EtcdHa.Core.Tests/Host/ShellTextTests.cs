@@ -46,7 +46,7 @@ public sealed partial class ShellTextTests
         Assert.DoesNotContain("reboot", rest, StringComparison.Ordinal);
     }
 
-    private static HostRun Run() => new(new RunIdentity(Hostile, Hostile, 1, Hostile, Hostile, Hostile), OperationLog.Silent);
+    private static HostRun Run() => new(new RunIdentity(Hostile, Hostile, 1, Hostile, Hostile), OperationLog.Silent);
 
     private static HostState State() => new("infra0", "ubuntu", "ubuntu", Hostile, new Dictionary<string, PathState>(), new Dictionary<string, UnitState>());
 

@@ -96,7 +96,7 @@ internal sealed class TestHost : IAsyncDisposable
     /// <summary>A run that may change the host.</summary>
     public static HostRun RunOf(string runId, LockTimes? times = null, OperationLog? log = null)
     {
-        var identity = new RunIdentity(runId, "ada@ws1", 4711, "Copy-EtcdMemberFiles", "infra0,infra1,infra2", "");
+        var identity = new RunIdentity(runId, "ada@ws1", 4711, "Copy-EtcdMemberFiles", "infra0,infra1,infra2");
         return new HostRun(identity, log ?? OperationLog.Silent) { Times = times ?? LockTimes.Default };
     }
 

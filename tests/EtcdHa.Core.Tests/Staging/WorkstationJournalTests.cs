@@ -70,9 +70,9 @@ public sealed class WorkstationJournalTests
         string staging = folder["staging"];
         using (WorkstationJournal journal = WorkstationJournal.Open(staging))
         {
-            journal.Add(Line("run", "one") with { Owner = "ada@ws1", ProcessId = 4711, Command = "Invoke-EtcdPlan", Cluster = "infra0" });
+            journal.Add(Line("run", "one") with { Owner = "ada@ws1", ProcessId = 4711, Command = "Install-EtcdCluster", Cluster = "infra0" });
             journal.Add(Line("step", "one") with { Number = 1, Action = "Write the topology: t" });
-            journal.Add(Line("done", "one") with { Number = 1, Outcome = nameof(EtcdPlanStepOutcome.Done) });
+            journal.Add(Line("done", "one") with { Number = 1, Outcome = nameof(EtcdPhaseOutcome.Completed) });
             journal.Add(Line("step", "one") with { Number = 2, Host = "ubuntu@10.0.0.6", Action = "Place file: /etc/a" });
         }
 

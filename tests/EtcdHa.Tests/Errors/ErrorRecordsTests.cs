@@ -23,7 +23,6 @@ public class ErrorRecordsTests
         { new EtcdLockException(EtcdError.HostStepStillRunning, "h"), ErrorCategory.ResourceBusy },
         { new EtcdClusterException(AnyId, "x"), ErrorCategory.InvalidResult },
         { new EtcdPlanException(EtcdError.PlanOutdated, "x"), ErrorCategory.InvalidOperation },
-        { new EtcdPlanException(EtcdError.PlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
     };
 
     [Theory]

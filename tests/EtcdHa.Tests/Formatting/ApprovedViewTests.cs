@@ -53,7 +53,7 @@ public sealed class ApprovedViewTests
         StagingPath = "/home/ada/etcd-staging",
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,
-        Hosts = [new EtcdPlanHost { Member = Members[1], HostName = "ubuntu@10.0.0.7", StateSha256 = "", KubeletVersion = "v1.36.3", IsEtcdRunning = true }],
+        Hosts = [new EtcdPlanHost { Member = Members[1], HostName = "ubuntu@10.0.0.7", KubeletVersion = "v1.36.3", IsEtcdRunning = true }],
         Steps = [Manifest],
     };
 
@@ -131,22 +131,6 @@ public sealed class ApprovedViewTests
             new EtcdRecoveryOption { Number = 2, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromMember, Description = "Restore the cluster from the data of infra0.", Source = "infra0", AvailableData = "the data of this member", Revision = 48213, WrittenAt = Now, DataLoss = "writes that had not reached this member (after revision 48213)", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'" },
             new EtcdRecoveryOption { Number = 3, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromSnapshot, Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.", Source = Snapshot, AvailableData = "Verified, keys: 1520", Revision = 48100, WrittenAt = Now.AddHours(-5), DataLoss = "writes made since the snapshot (after revision 48100, up to at least 48213)", Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'" },
             new EtcdRecoveryOption { Topology = Topology, Method = EtcdRecoveryMethod.None, Source = "infra2", AvailableData = "no data" },
-        ],
-        ["run"] =
-        [
-            new EtcdRun
-            {
-                RunId = "20261218T170000Z-0123abcd",
-                Topology = Topology,
-                StagingPath = "/home/ada/etcd-staging",
-                Plan = Plan,
-                StartedAt = DateTimeOffset.UnixEpoch,
-                EndedAt = DateTimeOffset.UnixEpoch.AddSeconds(14.2),
-                Outcome = EtcdRunOutcome.Partial,
-                Reason = "the cluster is not healthy: infra2: context deadline exceeded",
-                Steps = [new EtcdPlanStepResult { Step = Manifest, Topology = Topology, StagingPath = "/home/ada/etcd-staging", RunId = "r", Outcome = EtcdPlanStepOutcome.Done }],
-                Health = Health,
-            },
         ],
         ["host-checks.healthy"] = [.. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "37 checks passed", ""))],
         ["host-checks.broken"] =

@@ -31,19 +31,6 @@ public sealed class OutputTypeTests : IDisposable
     });
 
     [Fact]
-    public void The_JSON_of_an_operation_omits_the_steps_and_files_of_an_installation()
-    {
-        _session.Runspace.SessionStateProxy.SetVariable(
-            "operation", (EtcdOperation)SampleOutput.Of(typeof(EtcdOperation)) with { Details = [SampleOutput.Of(typeof(EtcdRun))] });
-
-        using var json = JsonDocument.Parse(_session.Invoke("$operation | ConvertTo-Json").RequireNoErrors().Text());
-
-        string[] names = [.. json.RootElement.GetProperty("Details")[0].EnumerateObject().Select(p => p.Name)];
-        Assert.Contains("Outcome", names);
-        Assert.Empty(names.Intersect(["Plan", "Steps", "Files"]));
-    }
-
-    [Fact]
     public void A_record_is_a_dictionary_only_for_ConvertTo_Json() => Assert.All(SampleOutput.Types, type =>
     {
         Assert.Equal([false, true], Run(type, "$null = $row | ConvertTo-Json; $row -is [Collections.IDictionary]; @($row | Write-Output)[0].Equals($row)").As<bool>());

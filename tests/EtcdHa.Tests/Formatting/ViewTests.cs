@@ -82,35 +82,6 @@ public sealed class ViewTests : IDisposable
         Assert.Contains(Spaceless("Error Mode /etc/kubernetes/pki/etcd/healthcheck-client.key: 0644, expected 0600"), Spaceless(shown), StringComparison.Ordinal);
     }
 
-    // The reason is that of the step that failed, and an error: once is enough.
-    [Theory]
-    [InlineData(EtcdPlanStepOutcome.Failed, true)]
-    [InlineData(EtcdPlanStepOutcome.Skipped, false)]
-    public void The_reason_stands_beside_the_step_that_failed_and_not_beside_those_it_kept_from_being_taken(EtcdPlanStepOutcome outcome, bool isShown)
-    {
-        string shown = Show(new EtcdPlanStepResult
-        {
-            Step = new EtcdPlanStep
-            {
-                Number = 1,
-                Component = EtcdComponent.Files,
-                Member = Member,
-                HostName = "h",
-                Action = "Place file",
-                Target = "/p",
-                Change = EtcdChange.Created,
-                After = new EtcdPlanState(),
-                Reason = "absent",
-            },
-            Topology = Topology,
-            StagingPath = "/s",
-            RunId = "r",
-            Outcome = outcome,
-            Error = "the disk is full",
-        });
-        Assert.Equal(isShown, shown.Contains("the disk is full", StringComparison.Ordinal));
-    }
-
     // Where PowerShell has no view for a value, such as for the rows within a run's record, it shows the text.
     [Fact]
     public void A_result_as_text_says_whose_and_how_it_is()
@@ -137,7 +108,7 @@ public sealed class ViewTests : IDisposable
             StagingPath = "/s",
             CreatedAt = DateTimeOffset.UnixEpoch,
             KeepsQuorum = true,
-            Hosts = [new EtcdPlanHost { Member = Member, HostName = "ubuntu@10.0.0.7", StateSha256 = "", KubeletVersion = "v1.33.13", IsEtcdRunning = true }],
+            Hosts = [new EtcdPlanHost { Member = Member, HostName = "ubuntu@10.0.0.7", KubeletVersion = "v1.33.13", IsEtcdRunning = true }],
             Steps =
             [
                 new EtcdPlanStep

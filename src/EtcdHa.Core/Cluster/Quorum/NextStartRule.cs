@@ -102,7 +102,7 @@ internal static class NextStartRule
     /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {
-        IEnumerable<EtcdHostException> refusals = decision.Step switch
+        IEnumerable<EtcdHostException> refusals = decision.Action switch
         {
             EtcdQuorumAction.Add => Refusals(view, view.Quorum.Topology.Members, ForceNewCluster),
             EtcdQuorumAction.Restart or EtcdQuorumAction.Stop => Refusals(view, decision.Member, Refusal),

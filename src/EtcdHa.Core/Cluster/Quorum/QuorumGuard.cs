@@ -27,6 +27,7 @@ internal sealed class QuorumGuard(
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
     private readonly UnhealthyReasons _reasons = new(hosts);
     private ClusterView? _lost;
+    private ParallelRestarts? _parallel;
 
     /// <summary>
     /// A helper that clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. It is meant for
@@ -114,29 +115,17 @@ internal sealed class QuorumGuard(
     {
         await LockAsync(members, cancellationToken);
         ClusterView view = await SettleAsync(members, cancellationToken);
-        var left = new List<EtcdMember>(members);
+        List<EtcdMember> left = [.. members];
+        ParallelRestarts? parallel = null;
         if (IsLost(view) || (areCutOff && view.Quorum.Serving == 0))
         {
-            _lost = view;
             log.Warning("The cluster has lost its quorum. The members are changed in parallel, without waiting for the cluster to be "
                 + "healthy, because this change may restore the quorum.");
-            var deferred = new ConcurrentQueue<EtcdMember>();
-            await Task.WhenAll(members.Select(m => HostWork.TryAsync(m, FailedOrDeferred, disrupt, cancellationToken)));
+            _lost = view;
+            parallel = _parallel = new(members);
+            left = await parallel.RunAsync(member => HostWork.TryAsync(member, failed, disrupt, cancellationToken));
             _lost = null;
-            left = [.. deferred];
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
-
-            void FailedOrDeferred(EtcdMember member, Exception error)
-            {
-                if (error is DisruptionDeferredException)
-                {
-                    deferred.Enqueue(member);
-                }
-                else
-                {
-                    failed(member, error);
-                }
-            }
         }
 
         while (left.Count > 0)
@@ -149,7 +138,7 @@ internal sealed class QuorumGuard(
                 _ => 1,
             })!;
             left.Remove(next);
-            if (!await HostWork.TryAsync(next, failed, DisruptAsync, cancellationToken))
+            if (!await (parallel?.ResumeAsync(next) ?? HostWork.TryAsync(next, failed, DisruptAsync, cancellationToken)))
             {
                 left.ForEach(member => skipped(member, next));
                 return;
@@ -342,7 +331,8 @@ internal sealed class QuorumGuard(
 
         if (_lost is not null && await IsNeededForQuorumAsync(member, cancellationToken))
         {
-            throw new DisruptionDeferredException();
+            await _parallel!.WaitForTurnAsync(member, cancellationToken);
+            pending = pending with { Before = await ObserveHostAsync(member, cancellationToken) };
         }
 
         if (pending.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)

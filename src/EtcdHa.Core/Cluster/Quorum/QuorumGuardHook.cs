@@ -4,17 +4,10 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Thrown to postpone a change that would stop or restart a running etcd, because EtcdHa is currently changing several members in parallel.
-/// EtcdHa applies the postponed changes later, one member at a time.
-/// </summary>
-internal sealed class DisruptionDeferredException : Exception;
-
-/// <summary>
 /// Asks the quorum guard for permission before each change that stops or restarts etcd. After the change, waits for etcd to recover.
 /// Changes that do not affect a running etcd are applied immediately.
 /// </summary>
-/// <param name="quorumGuard">The quorum guard. Pass null while several members are being changed in parallel. Without a quorum guard, this
-/// class throws <see cref="DisruptionDeferredException"/> instead of allowing a change that would stop or restart etcd.</param>
+/// <param name="quorumGuard">Null while several members are changed in parallel. A change that would restart etcd is then refused.</param>
 /// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after etcd has recovered.</param>
 internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession session, MemberTarget target, IChangeHook? inner = null)
     : IChangeHook
@@ -22,11 +15,6 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     private readonly HostQuery<HostEtcd> _etcd = HostEtcd.Query(target.Topology, target.Member);
     private DisruptionPermit? _permit;
     private HostEtcd? _seen;
-
-    /// <summary>
-    /// Whether etcd was started on existing data: a manifest was installed for a member that was not running but already had etcd data.
-    /// </summary>
-    public bool HasStartedOnData { get; private set; }
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
@@ -47,13 +35,15 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         if (_seen?.IsEmpty != true && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.QueryAsync(_etcd, cancellationToken);
-            HasStartedOnData |= change.Step.Effect == StepEffect.RestartsEtcd
-                && host is { MayRun: false, IsKubeletRunning: true, DataIds: not null };
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
             {
-                _permit = quorumGuard is null
-                    ? throw new DisruptionDeferredException()
-                    : await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
+                if (quorumGuard is null)
+                {
+                    const string Reason = "etcd was started after the plan was created, so a planned step could now restart etcd";
+                    throw new EtcdClusterException(EtcdError.PlanChanged, target.Member, Reason);
+                }
+
+                _permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
                 await quorumGuard.CheckV2StoreAsync(_permit, cancellationToken);
             }
         }

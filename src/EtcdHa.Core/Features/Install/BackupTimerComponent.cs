@@ -10,26 +10,35 @@ internal sealed class BackupTimerComponent : HostComponent
 {
     public override EtcdComponent Kind => EtcdComponent.BackupTimer;
     public override string ProgressText => "Installing the backup timer";
+    public override string Summary => "Install the backup timer";
+    public override bool MayDisrupt => false;
+
+    public override IEnumerable<string> Describe(MemberTarget target)
+        => target.Topology.BackupSchedule is { } schedule ? [$"install {BackupUnits.TimerPath}{BackupCopy.Describe(schedule.Copy)}"] : [];
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target)
         => new HostQuery?[] { QueryOf(target), CopyProblemOf(target) }.OfType<HostQuery>();
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         // This is only a warning, because a restore or a repair must not fail for a missing copy program or missing credentials.
         if (CopyProblemOf(facts.Target) is { } query && facts.Answer.Of(query) is { } problem)
         {
-            findings.Warnings.Add($"{facts.Target.HostName} cannot copy scheduled backups to other storage: {problem.Reason}.");
+            notes.Warnings.Add($"{facts.Target.HostName} cannot copy scheduled backups to other storage: {problem.Reason}.");
         }
 
         // The backup script contains the topology, so the plan must use the CA key host that was chosen for a new cluster.
-        MemberTarget target = facts.Target with { Topology = facts.Target.Topology with { CaKeyHost = staged.CaKeyHost } };
+        MemberTarget target = facts.Target with { Topology = facts.Target.Topology with { CaKeyHost = staged!.CaKeyHost } };
         return QueryOf(target) is { } changes ? facts.Answer.Of(changes) : [];
     }
 
-    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
-        => BackupTimerInstaller.InstallAsync(
+    public override async Task<object?> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+    {
+        await BackupTimerInstaller.InstallAsync(
             session, target.Topology, target.Member, target.Topology.BackupSchedule!, tools, cancellationToken);
+        return null;
+    }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => Changes(host.Facts)
         .Where(c => c.Change != EtcdChange.Unchanged)

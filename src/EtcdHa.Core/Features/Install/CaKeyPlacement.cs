@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -14,8 +15,6 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class CaKeyPlacement
 {
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(30);
-
     /// <summary>
     /// Checks whether EtcdHa may still choose which host stores the CA's private key. It may do so only if the topology has no caKeyHost
     /// and no cluster ID yet.
@@ -28,47 +27,20 @@ internal static class CaKeyPlacement
     /// </summary>
     /// <param name="allFacts">The state of each host that was inspected.</param>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
-    {
-        // Treat this as the first installation of the cluster in two cases. Either the staging folder has no CA yet, or all hosts were
-        // inspected and none of them shows signs of an earlier installation.
-        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates
-            || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
-        return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
-    }
+        => Choose(topology, stagingPath, allFacts.Count(facts => IsNew(topology, facts.Member, facts.Etcd, HasCa(facts))));
 
-    /// <summary>
-    /// Inspects all hosts, chooses the host for the CA key with <see cref="Choose"/>, and records that host in the topology.
-    /// </summary>
-    public static async Task<EtcdTopology> ChooseAndRecordAsync(
-        EtcdTopology topology, string stagingPath, ClusterHosts hosts, Action<string> warn, CancellationToken cancellationToken)
+    /// <summary>Chooses the host from the inspection of the cluster guard, which also covers the members that are not installed.</summary>
+    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, ClusterFacts facts, Action<string> warn)
     {
-        MemberFacts?[] allFacts = await Task.WhenAll(topology.Members.Select(InspectAsync));
-        EtcdTopology chosen = Choose(topology, stagingPath, [.. allFacts.OfType<MemberFacts>()]);
-        if (chosen.CaKeyHost is { } host)
-        {
-            return TopologyRecorder.Record(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
-        }
-
-        if (allFacts.Contains(null))
+        EtcdTopology chosen = Choose(topology, stagingPath, facts.Hosts.Count(h => IsNew(topology, h.Member, h.Etcd, h.Ca is not null)));
+        if (chosen.CaKeyHost is null && facts.Hosts.Count < topology.Members.Count)
         {
             warn("The CA key is not copied to any host. EtcdHa copies the key automatically only for a new cluster. "
                 + "A host could not be inspected, so the cluster may exist already. "
                 + $"To copy the key, set caKeyHost: {topology.Members[0]} in the topology.");
         }
 
-        return topology;
-
-        Task<MemberFacts?> InspectAsync(EtcdMember member)
-        {
-            HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-            var query = new HostQuery<MemberFacts>("", answer => new(
-                new(topology, member, hosts.NameOf(member), stagingPath), answer, answer.Of(etcd), new Dictionary<string, string>()))
-            {
-                Steps = [new PendingFileStep(member.PathOf(topology, KubeadmCertificates.CaCertificateFile), "", 0)],
-                Needs = [etcd],
-            };
-            return hosts.TryQueryAsync(member, query, QueryTimeout, cancellationToken);
-        }
+        return chosen;
     }
 
     /// <summary>
@@ -82,6 +54,12 @@ internal static class CaKeyPlacement
         {
             TopologyRecorder.Record(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
         }
+    }
+
+    private static EtcdTopology Choose(EtcdTopology topology, string stagingPath, int newHosts)
+    {
+        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || newHosts == topology.Members.Count;
+        return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
     }
 
     private static bool LacksField(string path, EtcdTopology topology)
@@ -104,8 +82,9 @@ internal static class CaKeyPlacement
     // Returns true if a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate counts
     // as such a sign. On the other hosts it does not count, because Copy-EtcdMemberFiles -Member may have copied the CA certificate there
     // before etcd was ever installed.
-    private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
-        && (facts.Member.Name != facts.Target.Topology.Members[0].Name
-            || facts.State.Paths[facts.Member.PathOf(facts.Target.Topology, KubeadmCertificates.CaCertificateFile)]
-                .Kind == PathKind.Absent);
+    private static bool IsNew(EtcdTopology topology, EtcdMember member, HostEtcd etcd, bool hasCa)
+        => etcd is { IsEmpty: true, Stopped: null } && !(hasCa && member.Name == topology.Members[0].Name);
+
+    private static bool HasCa(MemberFacts facts)
+        => facts.State.Paths[facts.Member.PathOf(facts.Target.Topology, KubeadmCertificates.CaCertificateFile)].Kind != PathKind.Absent;
 }

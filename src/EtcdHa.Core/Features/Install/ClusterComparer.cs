@@ -25,7 +25,7 @@ internal sealed class ClusterComparer(ClusterContext context)
     {
         Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> clusterQuery = QueryAsync(
             request.Topology, cancellationToken);
-        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
+        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await context.ForEachHostAsync(allFacts.Select(l => l.Member), async (member, token) =>
@@ -53,7 +53,7 @@ internal sealed class ClusterComparer(ClusterContext context)
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, facts.Member));
             var differences = new MemberDifferences(
                 facts, facts.Target.Expected() with { KubeadmConfig = config }, context.Clock.GetUtcNow());
-            IEnumerable<EtcdDifference> own = InstallProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
+            IEnumerable<EtcdDifference> own = HostComponent.All.SelectMany(component => component.Compare(differences));
             if (await UnfinishedUpgradeAsync(facts, cancellationToken) is { } finish)
             {
                 context.Events.Warning(

@@ -8,16 +8,34 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>
-/// The result of planning an installation: the plan, and the state of the staging folder and hosts from which the plan was computed.
-/// </summary>
-/// <param name="Plan">The plan. Null if any host could not be inspected or failed a check, because a plan must cover every host.</param>
-internal sealed record PlanningResult(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
+/// <summary>A plan, and the state of the staging folder and the hosts from which it was made.</summary>
+/// <param name="Request">The request, with the token and the CA key host that the plan has chosen.</param>
+/// <param name="Plan">The plan for the hosts that have not failed.</param>
+/// <param name="ObservedAt">The timestamp of the inspection.</param>
+internal sealed record PlanningResult(
+    PlanRequest Request, EtcdPlan Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts, long ObservedAt)
+{
+    /// <summary>Null if a host could not be inspected, or has failed a check.</summary>
+    public EtcdPlan? CompletePlan => Plan.Hosts.Count == Request.Members.Count ? Plan : null;
+
+    public IReadOnlyList<EtcdMember> Members => [.. Plan.Hosts.Select(host => host.Member)];
+
+    /// <summary>The members whose running etcd or kubelet restarts. They are changed one at a time.</summary>
+    public IReadOnlyList<EtcdMember> Rolling => [.. Members.Where(member => StepsOn(member).Any(step => step.IsDisruptive))];
+
+    public MemberFacts FactsOf(EtcdMember member) => Facts.First(facts => facts.Member.Name == member.Name);
+
+    public EtcdPlanStep[] StepsOn(EtcdMember member)
+        => [.. Plan.Steps.Where(step => step.HostName is not null && step.Member!.Name == member.Name)];
+}
 
 /// <summary>Creates plans from the staging folder, the hosts and the running cluster. Changes nothing.</summary>
 internal sealed class ClusterPlanner(ClusterContext context)
 {
-    private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
+    /// <summary>The one component to plan, with the staging folder as it is. Null to plan all components and the staging folder.</summary>
+    public HostComponent? Only { get; init; }
+
+    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
 
     /// <summary>Inspects the staging folder, the hosts and the running cluster, and creates an installation plan.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
@@ -25,13 +43,18 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        // Generate the initial-cluster-token now, and store it in the plan. The plan specifies the exact content of every generated file,
-        // and some of those files contain the token.
-        request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
+        if (Only is null)
+        {
+            // The plan has the exact content of every generated file, and some of those files contain the token.
+            request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
+        }
+
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
-        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
-        if (CaKeyPlacement.MayChoose(request.Topology))
+        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(
+            request, (session, target, token) => HostComponent.ObserveAsync(session, target, Components, token), cancellationToken);
+        long observedAt = context.Clock.GetTimestamp();
+        if (Only is null && CaKeyPlacement.MayChoose(request.Topology))
         {
             request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, allFacts) };
             staged = request.Topology.CaKeyHost is null ? staged : InspectStaging(request, now);
@@ -43,7 +66,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         {
             try
             {
-                changes.Add(facts, Decide(facts, staged.Members[facts.Member.Name], warnings));
+                changes.Add(facts, Decide(facts, staged.Members.GetValueOrDefault(facts.Member.Name), warnings));
             }
             catch (EtcdHaException e)
             {
@@ -79,7 +102,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        foreach (MemberFacts facts in allFacts.Where(changes.ContainsKey))
+        foreach (MemberFacts facts in Only is null or StaticPodComponent ? allFacts.Where(changes.ContainsKey) : [])
         {
             if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
             {
@@ -88,48 +111,20 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        EtcdPlan? plan = changes.Count < request.Members.Count
-            ? null
-            : Plan(request, staged, [.. allFacts.Select(l => changes[l])], decisions, now);
-        return new PlanningResult(plan is null ? null : plan with { Warnings = warnings }, staged, allFacts);
+        EtcdPlan plan = Plan(request, staged, [.. allFacts.Where(changes.ContainsKey).Select(facts => changes[facts])], decisions, now);
+        return new(request, plan with { Warnings = warnings }, staged, allFacts, observedAt);
     }
 
-    /// <summary>
-    /// Checks that a saved plan still matches the staging folder. Throws if the folder now needs different changes than the plan lists.
-    /// Does not connect to any host.
-    /// </summary>
-    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>: the plan no longer matches the staging folder.</exception>
-    public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
+    private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null
+        ? StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys)
+        : StagedPlan.Read(request.Topology, Only is FilesComponent ? request.Members : [], request.StagingPath);
+
+    private MemberChanges Decide(MemberFacts facts, StagedMemberPlan? staged, List<string> warnings)
     {
-        PlanRequest request = RequestOf(plan);
-        PlanDrift.ThrowIfDrifted(plan, Plan(request, InspectStaging(request, now), [], NoDecisions, now));
-    }
-
-    /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
-    public static PlanRequest RequestOf(EtcdPlan plan)
-    {
-        // A saved plan must be recomputed from its original inputs, so use the cluster ID that is stored in the plan. Do not use the
-        // cluster ID in the staging folder, because an interrupted installation may have written that ID after the plan was saved.
-        EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
-        if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
-        {
-            topology = topology with { ClusterId = plan.Topology.ClusterId };
-        }
-
-        IEnumerable<EtcdMember> members = plan.Hosts.Select(h => topology.Members.First(m => m.Name == h.Member.Name));
-        return new(topology, [.. members], plan.StagingPath, plan.Settings);
-    }
-
-    private static StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now)
-        => StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys);
-
-    private static MemberChanges Decide(MemberFacts facts, StagedMemberPlan staged, List<string> warnings)
-    {
-        var findings = new PlanNotes(new EtcdPlanHost
+        var notes = new PlanNotes(new EtcdPlanHost
         {
             Member = facts.Member,
             HostName = facts.Target.HostName,
-            StateSha256 = PlanBuilder.StateSha256(facts.State),
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
@@ -137,12 +132,11 @@ internal sealed class ClusterPlanner(ClusterContext context)
         // /etc/kubernetes, and the plan must create each folder only once.
         (EtcdComponent, StepChange)[] changes =
         [
-            .. InstallProcedure.OnHosts.SelectMany(
-                phase => phase.Decide(facts, staged, findings).Select(change => (phase.Kind, Change: change)))
+            .. Components.SelectMany(component => component.Decide(facts, staged, notes).Select(c => (component.Kind, Change: c)))
                 .DistinctBy(c => c.Change.Path),
         ];
-        warnings.AddRange(findings.Warnings);
-        return new MemberChanges(findings.Host, facts.State, facts.Texts, changes, facts.Etcd.MayRun);
+        warnings.AddRange(notes.Warnings);
+        return new MemberChanges(notes.Host, facts.State, facts.Texts, changes, facts.Etcd.MayRun);
     }
 
     private async Task<ClusterView?> ViewAsync(EtcdTopology topology, List<string> warnings, CancellationToken cancellationToken)

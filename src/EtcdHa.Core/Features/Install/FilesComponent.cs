@@ -9,27 +9,61 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Copies kubeadmcfg.yaml and the pki directory to the host.</summary>
 internal sealed class FilesComponent : HostComponent
 {
+    /// <summary>Whether to replace a host's CA certificate if it differs from the one in the staging folder.</summary>
+    public bool ReplacesCa { get; init; }
+
     public override EtcdComponent Kind => EtcdComponent.Files;
     public override string ProgressText => "Copying files";
+    public override string Summary => "Copy the certificates and kubeadm configurations";
+    public override bool MayDisrupt => ReplacesCa;
+
+    /// <summary>Checks a member's files in the staging folder. A running etcd would load an invalid certificate at once.</summary>
+    /// <exception cref="EtcdHaException">A file is missing or invalid.</exception>
+    public static void RequireStaged(EtcdTopology topology, EtcdMember member, string stagingPath, DateTimeOffset now)
+    {
+        StagedMember.Read(stagingPath, member, topology.HoldsCaKey(member));
+        new StagingFolder(stagingPath).Certificates(topology, member, now).Find([]);
+    }
+
+    public override IEnumerable<string> Describe(MemberTarget target)
+    {
+        if (target.IsUpgrade)
+        {
+            yield return $"write {MemberSteps.KubeadmConfigPath}, if necessary";
+            yield break;
+        }
+
+        yield return $"write {MemberSteps.KubeadmConfigPath} and the certificates in {target.Topology.CertificatesDirectory}, if necessary";
+        if (ReplacesCa)
+        {
+            yield return "replace the host's CA certificate, unless a running etcd member uses that CA";
+        }
+
+        if (target.Topology.HoldsCaKey(target.Member))
+        {
+            yield return "copy the CA's private key to this host, which is the topology's caKeyHost";
+        }
+    }
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [MemberFilesChecker.Query(target, target.Expected(), default)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
-        RequireKeptKeys(facts, staged);
+        RequireKeptKeys(facts, staged!);
         IReadOnlyList<StepChange> changes =
-            MemberFilesCopier.Decide(facts.Target, Steps(facts.Target, staged.Pki, staged.KubeadmConfig), facts.State);
+            MemberFilesCopier.Decide(facts.Target, Steps(facts.Target, staged!.Pki, staged.KubeadmConfig), facts.State, ReplacesCa);
         return [.. changes.Where(change => IsCopied(facts.Target, change.Step))];
     }
 
-    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+    public override async Task<object?> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
         // Read the member's private keys from the staging folder as late as possible, after connecting to the member's host. This keeps the
         // keys out of memory while EtcdHa is still working on other members.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         HostStep[] steps = [.. Steps(target, PlannedFile.Of(pki), config).Where(step => IsCopied(target, step))];
-        return MemberFilesCopier.CopyAsync(session, target, steps, replaceCa: false, tools, cancellationToken);
+        return await MemberFilesCopier.CopyAsync(session, target, steps, ReplacesCa, tools, cancellationToken);
     }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();

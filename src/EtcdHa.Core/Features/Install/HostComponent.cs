@@ -3,36 +3,51 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>
-/// One part (phase) of the installation on a member's host, such as configuring the kubelet or writing the manifest. A subclass defines
-/// what to inspect on the host, which changes to plan, how to apply them, and how to detect drift from the topology.
-/// </summary>
+/// <summary>One part of a member's installation on its host: what to inspect, what to change, and what counts as drift.</summary>
 internal abstract class HostComponent
 {
-    /// <summary>The section of the plan in which the steps of this class are listed, for example the kubelet section.</summary>
+    /// <summary>All components, in the order in which they are installed.</summary>
+    public static IReadOnlyList<HostComponent> All { get; } =
+        [new KubeletComponent(), new FilesComponent(), new BackupTimerComponent(), new StaticPodComponent()];
+
     public abstract EtcdComponent Kind { get; }
 
-    /// <summary>The text that the progress bar shows while this part of a member's installation runs.</summary>
+    /// <summary>What installing only this component does, as one imperative sentence without a period.</summary>
+    public abstract string Summary { get; }
+
     public abstract string ProgressText { get; }
 
-    /// <summary>
-    /// Whether this installation step starts etcd on the member's host. Such a step waits until the preceding steps have finished on all
-    /// hosts, because a majority of a new cluster's members must start together.
-    /// </summary>
-    public virtual bool StartsEtcd => false;
+    /// <summary>Whether a change can restart a running etcd or its kubelet.</summary>
+    public virtual bool MayDisrupt => true;
+
+    /// <summary>Describes the changes that a host may need, for a plan.</summary>
+    public abstract IEnumerable<string> Describe(MemberTarget target);
+
+    /// <summary>Inspects a host for the given components, in one SSH round trip.</summary>
+    public static async Task<MemberFacts> ObserveAsync(
+        HostSession session, MemberTarget target, IReadOnlyList<HostComponent> components, CancellationToken cancellationToken)
+    {
+        string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
+        MemberFacts facts =
+            await MemberFacts.AtAsync(session, target, components.SelectMany(c => c.Queries(target)), texts, cancellationToken);
+        return components is [StaticPodComponent pod] ? await pod.WithGeneratedManifestAsync(session, facts, cancellationToken) : facts;
+    }
+
+    /// <inheritdoc cref="ObserveAsync(HostSession, MemberTarget, IReadOnlyList{HostComponent}, CancellationToken)"/>
+    public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
+        => ObserveAsync(session, target, All, cancellationToken);
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
     /// <summary>Returns the changes that <see cref="ApplyAsync"/> would make on an inspected host, without making them.</summary>
-    /// <param name="staged">The member's files in the staging folder. Some of the files may not have been generated yet.</param>
+    /// <param name="staged">The member's files in the staging folder. Null if the files are not among the components.</param>
     /// <returns>One entry per installation step, including steps that change nothing.</returns>
     /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
-    public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings);
+    public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes);
 
-    /// <summary>
-    /// Inspects the host's current state, and then carries out this part of a member's installation, such as configuring the kubelet.
-    /// </summary>
-    public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
+    /// <summary>Inspects the host again, and makes the changes that it needs.</summary>
+    /// <returns>The result for the member; null if the component has no cmdlet of its own.</returns>
+    public abstract Task<object?> ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
     /// <summary>Returns the differences between a host's current state and the state that <see cref="ApplyAsync"/> would produce.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);

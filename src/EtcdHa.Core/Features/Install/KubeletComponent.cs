@@ -11,14 +11,19 @@ internal sealed class KubeletComponent : HostComponent
 {
     public override EtcdComponent Kind => EtcdComponent.Kubelet;
     public override string ProgressText => "Configuring the kubelet";
+    public override string Summary => "Configure the kubelet to be a service manager for etcd";
+
+    public override IEnumerable<string> Describe(MemberTarget target) => target.IsUpgrade
+        ? []
+        : [$"write {Path.GetFileName(target.Kubelet.DropInPath)} and the kubelet's configuration, and restart the kubelet, if necessary"];
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [KubeletInstaller.Query(target, target.Kubelet)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         KubeletDecision kubelet = facts.Answer.Of(KubeletInstaller.Query(facts.Target, facts.Target.Kubelet));
-        findings.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));
-        findings.Host = findings.Host with
+        notes.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));
+        notes.Host = notes.Host with
         {
             KubeletVersion = kubelet.Version,
             Generation = kubelet.Settings.Generation,
@@ -28,8 +33,9 @@ internal sealed class KubeletComponent : HostComponent
         return kubelet.Changes;
     }
 
-    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
-        => KubeletInstaller.InstallAsync(session, target, target.Kubelet, tools, cancellationToken);
+    public override async Task<object?> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+        => await KubeletInstaller.InstallAsync(session, target, target.Kubelet, tools, cancellationToken);
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfKubelet();
 }

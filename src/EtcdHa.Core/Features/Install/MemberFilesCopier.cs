@@ -22,7 +22,7 @@ internal static class MemberFilesCopier
         HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceCa, StepTools tools,
         CancellationToken cancellationToken)
     {
-        HostState state = await session.ObserveAsync(steps, cancellationToken);
+        HostState state = (await session.QueryAsync([new("") { Steps = steps }], cancellationToken, known: tools.CachedAnswer)).State;
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(
             steps, state, CaPath(target), replaceCa ? null : Refusal(target, state));
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
@@ -42,10 +42,10 @@ internal static class MemberFilesCopier
     /// <summary>Returns the file changes that <see cref="CopyAsync"/> would make on the host, without making them.</summary>
     /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host and the staging folder have different CA certificates.
     /// <c>HostCaNotStaged</c>: the host has a CA certificate, but the staging folder has none yet.</exception>
-    public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
+    public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state, bool replaceCa = false)
     {
         string ca = CaPath(target);
-        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target, state));
+        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceCa ? null : Refusal(target, state));
         return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
             ? throw new EtcdHostException(
                 EtcdError.HostCaNotStaged, target.HostName, ca, target.StagingPath)

@@ -28,20 +28,13 @@ internal sealed class PlanBuilder(
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
     }
 
-    /// <summary>
-    /// Returns one SHA-256 hash that summarizes the state of all inspected files and directories on a host. The hash covers each path's
-    /// type, owner, mode and content, but not its timestamps.
-    /// </summary>
-    public static string StateSha256(HostState state) => Sha256Sum.Of(string.Concat(state.Paths.OrderBy(p => p.Key, StringComparer.Ordinal)
-        .Select(p => $"{p.Key}|{p.Value.Kind}|{p.Value.Owner}|{StepChange.Octal(p.Value.Mode)}|{p.Value.Sha256}\n")));
-
-    private EtcdPlanStep Step(MemberChanges host, EtcdComponent phase, StepChange change)
+    private EtcdPlanStep Step(MemberChanges host, EtcdComponent component, StepChange change)
     {
         bool isUnit = change.Step is UnitStep;
         return new EtcdPlanStep
         {
             Number = 0,
-            Component = phase,
+            Component = component,
             Member = host.Host.Member,
             HostName = host.Host.HostName,
             Action = change.Step.Action,
@@ -59,7 +52,7 @@ internal sealed class PlanBuilder(
             RestartsUnit = isUnit ? change.Path : null,
             RestartsEtcd = host.RestartsEtcd(change),
             IsDisruptive = host.IsDisruptive(change),
-            QuorumEffect = QuorumEffect(host, change, phase),
+            QuorumEffect = QuorumEffect(host, change, component),
             Reason = change.Reason,
         };
     }
@@ -86,7 +79,7 @@ internal sealed class PlanBuilder(
             ? TextDiff.Unified(text, Encoding.UTF8.GetString(file.Content.Span))
             : "";
 
-    private string QuorumEffect(MemberChanges host, StepChange change, EtcdComponent phase)
+    private string QuorumEffect(MemberChanges host, StepChange change, EtcdComponent component)
     {
         string name = host.Host.Member.Name;
         bool isRunning = host.Host.IsEtcdRunning;
@@ -99,7 +92,7 @@ internal sealed class PlanBuilder(
                     + $"and quorum needs {(members / 2) + 1}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
                 => $"etcd on {name} keeps running while the kubelet restarts",
-            { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdComponent.Files && IsCertificate(change.Path)
+            { Step: FileStep or PendingFileStep } when isRunning && component == EtcdComponent.Files && IsCertificate(change.Path)
                 => $"etcd on {name} reloads this file at its next TLS handshake, without a restart",
             _ => "",
         };

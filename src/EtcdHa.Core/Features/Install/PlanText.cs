@@ -39,6 +39,35 @@ internal static class PlanText
         return text.Append(plan.Summary).ToString();
     }
 
+    /// <summary>Returns the summary, and the lines that change in the files on the hosts. Hosts with the same lines appear once.</summary>
+    public static string Brief(EtcdPlan plan)
+    {
+        IEnumerable<string> diffs =
+            from step in plan.Steps
+            where step.HostName is not null && step.Component != EtcdComponent.Files
+            let lines = step.Diff.Split('\n').Where(line => line is ['+' or '-', ..]).Select(line => $"  {line[0]} {line[1..].Trim()}")
+            where lines.Any()
+            group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
+            select $"{string.Join(", ", same)}: {same.Key.Target}\n{same.Key.Lines}";
+        return string.Join('\n', diffs.Prepend(plan.Summary));
+    }
+
+    public static string DataLoss(EtcdPlan plan)
+    {
+        IEnumerable<EtcdMember?> moved = plan.Steps.Where(step => step.Change == EtcdChange.MovedAside).Select(step => step.Member);
+        return moved.Any() ? $"none. The old data of {string.Join(", ", moved.Distinct())} is renamed, and no longer used." : "none.";
+    }
+
+    public static string Downtime(EtcdPlan plan)
+    {
+        if (!plan.Hosts.Any(host => host.IsEtcdRunning) || !plan.Steps.Any(step => step.RestartsEtcd))
+        {
+            return "none.";
+        }
+
+        return plan.KeepsQuorum ? "none. One member restarts at a time." : "the cluster has no quorum until the members have restarted.";
+    }
+
     /// <summary>
     /// Formats a plan step as one line that starts with a sign for the kind of change. For example,
     /// <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c> means that the directory will be created because it is absent.

@@ -34,6 +34,7 @@ internal sealed record StagedPlan(
             ca is not null ? null
                 : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")
                 {
+                    IsCertificate = true,
                     ApplyAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
                 },
             .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
@@ -66,6 +67,33 @@ internal sealed record StagedPlan(
                 .. all.Select(f => new PlannedFile(
                     f, staged.TryGetValue(f, out ReadOnlyMemory<byte> bytes) ? (ReadOnlyMemory<byte>?)bytes : null)),
             ];
+        }
+    }
+
+    /// <summary>Reads the members' files as they are, and plans no change.</summary>
+    /// <exception cref="EtcdStagingException">A file is missing.</exception>
+    public static StagedPlan Read(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath)
+    {
+        return new([], members.ToDictionary(member => member.Name, ReadMember), []);
+
+        StagedMemberPlan ReadMember(EtcdMember member)
+        {
+            (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(stagingPath, member, topology.HoldsCaKey(member));
+            return new(member, config, PlannedFile.Of(pki));
+        }
+    }
+
+    /// <summary>Runs the steps for the configurations, or those for the certificates. The CA comes before the members.</summary>
+    public async Task ApplyAsync(bool isCertificate, DateTimeOffset now, Action<string> log, CancellationToken cancellationToken)
+    {
+        ILookup<bool, WorkstationStep> steps = Steps.Where(step => step.IsCertificate == isCertificate).ToLookup(s => s.Member is null);
+        await Task.WhenAll(steps[true].Select(ApplyAsync));
+        await Task.WhenAll(steps[false].Select(ApplyAsync));
+
+        Task ApplyAsync(WorkstationStep step)
+        {
+            log($"{step.Action}: {step.Target}");
+            return step.ApplyAsync(now, cancellationToken);
         }
     }
 
@@ -117,7 +145,7 @@ internal sealed record StagedPlan(
                 isNew ? EtcdChange.Created : EtcdChange.Updated,
                 isNew ? "absent" : "absent: " + string.Join(", ", names))
             {
-                IsIndependent = true,
+                IsCertificate = true,
                 ApplyAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
             };
     }
@@ -140,11 +168,8 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
-    /// <summary>
-    /// Whether this step on the staging folder can run in parallel with other steps. The sequential steps run first, and all parallel steps
-    /// then start together.
-    /// </summary>
-    public bool IsIndependent { get; init; }
+    /// <summary>Whether the step creates the CA or a member's certificates, rather than a configuration.</summary>
+    public bool IsCertificate { get; init; }
 }
 
 /// <summary>The files that the plan copies from the staging folder to one member's host.</summary>

@@ -1,5 +1,8 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
@@ -7,23 +10,65 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Creates the data directory and the static pod manifest, so that the kubelet starts etcd.</summary>
 internal sealed class StaticPodComponent : HostComponent
 {
+    public EtcdManifestGenerator Generator { get; init; }
+
+    /// <summary>Whether to write the manifest without checking the certificates and keys on the host.</summary>
+    public bool SkipsFileCheck { get; init; }
+
+    /// <summary>Whether no other component is installed. The inspection then includes the files and the kubelet.</summary>
+    public bool IsAlone { get; init; }
+
     public override EtcdComponent Kind => EtcdComponent.StaticPod;
     public override string ProgressText => "Writing the manifest";
-    public override bool StartsEtcd => true;
+    public override string Summary => "Create the static pod manifests";
 
-    public override IEnumerable<HostQuery> Queries(MemberTarget target) => StaticPodInstaller.Queries(target);
-
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PlanNotes findings)
+    public override IEnumerable<string> Describe(MemberTarget target)
     {
-        findings.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
+        if (target.Settings.StaleData == EtcdStaleData.MoveAside)
+        {
+            yield return $"move aside stale data in {target.Topology.DataDirectory}";
+        }
+
+        yield return $"write {MemberSteps.ManifestPath} with {EtcdImage.For(target.Topology)}, if necessary";
+    }
+
+    public override IEnumerable<HostQuery> Queries(MemberTarget target)
+        => IsAlone ? StaticPodInstaller.QueriesWithChecks(target, Expected(target), default) : StaticPodInstaller.Queries(target);
+
+    /// <summary>Adds kubeadm's manifest to the facts, if it decides whether a running etcd restarts.</summary>
+    public async Task<MemberFacts> WithGeneratedManifestAsync(HostSession session, MemberFacts facts, CancellationToken cancellationToken)
+    {
+        if (Generator != EtcdManifestGenerator.Kubeadm || !facts.Etcd.MayRun)
+        {
+            return facts;
+        }
+
+        (_, string manifest) = await HostKubeadm.ManifestAsync(session, facts.Target, cancellationToken);
+        manifest = EtcdManifest.Customize(facts.Target.Topology, facts.Member, manifest);
+        return facts with { Target = facts.Target with { GeneratedManifest = manifest } };
+    }
+
+    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
+    {
+        notes.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
         return StaticPodInstaller.Decide(facts.Target, facts.Answer);
     }
 
-    public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
+    public override async Task<object?> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        ExpectedFiles expected = StagedMember.Expect(target.StagingPath, target.Member, includesCaKey: false);
-        return StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, cancellationToken);
+        EtcdStaticPod pod = await StaticPodInstaller.InstallAsync(session, target, Expected(target), Generator, tools, cancellationToken);
+        if (pod.Status == EtcdChange.Unchanged)
+        {
+            // An earlier cmdlet in the pipeline may have just repaired the file on which etcd was crashing.
+            await CrashBackOff.TryClearAsync(session, target.Topology, target.Member, tools.Log, cancellationToken);
+        }
+
+        return pod;
     }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfStaticPod();
+
+    private ExpectedFiles? Expected(MemberTarget target)
+        => SkipsFileCheck ? null : StagedMember.Expect(target.StagingPath, target.Member, includesCaKey: false);
 }

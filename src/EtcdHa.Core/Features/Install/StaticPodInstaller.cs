@@ -23,11 +23,12 @@ internal static class StaticPodInstaller
         HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
         CancellationToken cancellationToken)
     {
-        HostQuery<IReadOnlyList<CheckedFile>> check =
-            expected is null ? new("", _ => []) : MemberFilesChecker.Query(target, expected, tools.Now);
-        var kubelet = new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
-        HostAnswer answer = await tools.ObserveAsync(session, [check, .. Queries(target), kubelet], cancellationToken);
-        RefuseWrongFiles(target, answer.Of(check));
+        HostAnswer answer = await tools.ObserveAsync(session, QueriesWithChecks(target, expected, tools.Now), cancellationToken);
+        if (expected is not null)
+        {
+            RefuseWrongFiles(target, answer.Of(MemberFilesChecker.Query(target, expected, tools.Now)));
+        }
+
         foreach (string warning in Warnings(target, answer, kubeletIsConfigured: false))
         {
             tools.Log.Warning(warning);
@@ -76,6 +77,14 @@ internal static class StaticPodInstaller
             new HostQuery("") { Steps = MemberSteps.StaticPod(target.Topology, target.Member, "", target.Access) },
             ManifestFolder.Query, HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
+
+    /// <summary>Returns all queries of <see cref="InstallAsync"/>: also those for the member's files and the kubelet.</summary>
+    public static IEnumerable<HostQuery> QueriesWithChecks(MemberTarget target, ExpectedFiles? expected, DateTimeOffset now) =>
+    [
+        .. expected is null ? [] : new[] { MemberFilesChecker.Query(target, expected, now) },
+        .. Queries(target),
+        new("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] },
+    ];
 
     /// <summary>Returns the changes that must be made on a member's host before the kubelet can start etcd.</summary>
     /// <param name="manifest">The manifest to install. If null, EtcdHa generates the manifest.</param>

@@ -33,8 +33,12 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
         },
     ])
     {
-        Details = $"Backups: the existing backups are kept. To restore one later, add -SourceCluster {Topology.ClusterUid}.\n"
-            + "Other workstations: each must refresh its topology with the command that Get-EtcdCluster shows.",
+        Notes =
+        [
+            $"Backups: the existing backups are kept. To restore one later, add -SourceCluster {Topology.ClusterUid}.",
+            "Other workstations: each must refresh its topology with the command that Get-EtcdCluster shows.",
+        ],
+        DataLoss = "the data from before the loss is given up.",
 
         // A host that kept the old UID would go on reporting the loss.
         Lock = token => ClusterLock.AcquireAsync(Context.Hosts, Topology.Members, token),

@@ -29,7 +29,6 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
                 + "empty cluster. To prevent that, run Install-EtcdCluster -DisableBootstrap once the cluster has three members.";
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
-            joining.Preflight(isCleared: state.HasOldData).When(!state.IsResumed),
             RecordChange(FinishCommand(member)) with
             {
                 Preconditions =
@@ -47,6 +46,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
         ])
         {
+            Preflight = state.IsResumed ? null : joining.Preflight(isCleared: state.HasOldData),
             Lock = joining.LockAsync,
         };
     }

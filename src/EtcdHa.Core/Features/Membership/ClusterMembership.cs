@@ -39,7 +39,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
-    /// <summary>Reads the manifest on the member's host, so that <see cref="InstallAsync"/> keeps its content.</summary>
+    /// <summary>Reads the manifest on the member's host, so that <see cref="Install"/> keeps its content.</summary>
     /// <param name="before">The member before the change.</param>
     /// <param name="isResumed">Whether an interrupted attempt may have moved the manifest aside.</param>
     /// <returns>This object.</returns>
@@ -88,11 +88,11 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// installation until the old data is gone.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
-        => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
+        => InstallPreflight.RequireSameCaAsync(context, _request, cancellationToken);
 
-    /// <summary>Returns the part of the plan that runs the Test-EtcdHost checks on the member's host.</summary>
+    /// <summary>Returns the Test-EtcdHost checks for the member's host.</summary>
     /// <param name="isCleared">Whether the host's existing etcd data will be moved aside before the member is installed.</param>
-    public Phase Preflight(bool isCleared) => InstallPhase.Preflight(context, _request, anyData: isCleared);
+    public PhaseAction? Preflight(bool isCleared) => InstallPreflight.Of(context, _request, anyData: isCleared);
 
     /// <summary>
     /// Checks that a member's IP address can be changed. The new address must belong to the host that the member already runs on. The
@@ -146,13 +146,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task AddLearnerAsync(CancellationToken cancellationToken)
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumAction.Add, []), cancellationToken);
 
-    /// <summary>
-    /// Installs the member on its host as the topology describes, and waits until etcd is healthy. An error on the host is reported through
-    /// <see cref="RunEvents.HostFailed"/>.
-    /// </summary>
+    /// <summary>Returns the phases that install the member on its host, and wait until it is healthy.</summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
-    public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
-        => InstallPhase.RunAsync(context, _request, new() { CatchUpTimeout = catchUp }, cancellationToken);
+    public Phase[] Install(TimeSpan? catchUp)
+        => new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } }.Phases;
 
     /// <summary>Waits until the learner has caught up with the cluster, and then promotes it to a voting member.</summary>
     /// <param name="catchUp">How long to wait for the learner to catch up with the cluster.</param>

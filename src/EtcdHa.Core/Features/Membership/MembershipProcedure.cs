@@ -51,25 +51,17 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             Pending = isListed ? [] : Change.OnCluster($"add a learner at {joining.Member.PeerUrl(joining.Topology)}"),
             Apply = joining.AddLearnerAsync,
         },
-        new("start-member", "Install the member, and wait until it has started")
+        .. joining.Install(CatchUpTimeout).Select(phase => phase with
         {
             Preconditions = [joining.RequireSafeJoinAsync],
-            Pending = InstallPhase.Changes(joining.Topology, [joining.Member], "start etcd"),
-            Apply = token => joining.InstallAsync(CatchUpTimeout, token),
             OnFailure = joining.RemoveUnstartedLearnerAsync,
-        },
+        }),
         new("promote-learner", "Wait until the learner has the cluster's data, and promote it")
         {
             Pending = Change.OnCluster($"make {joining.Member} a voter"),
             Apply = token => joining.PromoteAsync(CatchUpTimeout, token),
         },
     ];
-
-    protected static Phase RestartMember(ClusterMembership changed) => new("restart-member", "Restart the member, keeping its data")
-    {
-        Pending = InstallPhase.Changes(changed.Topology, [changed.Member], "restart etcd"),
-        Apply = token => changed.InstallAsync(catchUp: null, token),
-    };
 
     /// <summary>Returns the last two steps of a membership change: recording the new list of members, and verifying the cluster.</summary>
     /// <param name="desired">The topology after the change.</param>

@@ -50,7 +50,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
                 Pending = Change.OnCluster($"set the peer URL of {member} to {moved.Member.PeerUrl(moved.Topology)}"),
                 Apply = token => quorumGuard.ChangeMembersAsync(peerUrl, restart, token),
             }.When(!state.IsAnnounced),
-            RestartMember(moved),
+            .. moved.Install(catchUp: null),
             .. Finish(
                 moved, moved.Topology, EtcdMembershipStatus.Moved,
                 servers.Length == 0 ? null : $"{member} now serves clients at {newUrl}{servers}. Run Update-EtcdExternalConfig."),

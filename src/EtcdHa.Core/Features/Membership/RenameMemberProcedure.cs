@@ -15,7 +15,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
                 Preconditions =
                     [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumAction.Restart, [member], token)],
             },
-            RestartMember(state),
+            .. state.Install(catchUp: null),
             new Phase("delete-old-files", "Delete the files for the member's old name from the staging folder")
             {
                 Pending = Change.OnWorkstation($"delete the configuration, certificates and keys of {member}"),

@@ -73,8 +73,6 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ];
         return new(Summary(state),
         [
-            joining.Preflight(isCleared: true).When(!state.IsStarted && !state.HasPassedPreflight),
-
             // Save a snapshot before the repair. Until the repaired member is a voter again, one more failure may cause a quorum loss.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
@@ -100,6 +98,9 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
                         + "or in a renamed directory beside it. Delete the key before the host is reused."),
         ])
         {
+            Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true),
+            DataLoss = $"none. {member} copies the data from the other members.",
+            Downtime = $"none, unless another member fails before {member} has joined again.",
             Lock = joining.LockAsync,
         };
     }

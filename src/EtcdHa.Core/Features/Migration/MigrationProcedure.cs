@@ -29,7 +29,6 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         string summary = $"Move {Context.Topology} from {string.Join(", ", Topologies.Old)} to {string.Join(", ", Topologies.New)}";
         return new(summary + (KeepsOldMembers ? ", and keep the old members for now" : "") + ControlPlane.OutageNotice,
         [
-            InstallPhase.Preflight(Combined, request, anyData: state.WithOldData.Count > 0),
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveAsync(Combined, null, token))
                 .When(unlisted.Length == Topologies.New.Count),
             new Phase("record-migration", "Record the migration on the hosts, and the control plane hosts in the topology")
@@ -47,6 +46,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             .. KeepsOldMembers ? [Pause] : Finish(state),
         ])
         {
+            Preflight = InstallPreflight.Of(Combined, request, anyData: state.WithOldData.Count > 0),
             Lock = async token =>
             {
                 await ClusterLock.AcquireAsync(Context.Hosts, Topologies.Combined.Members, token);

@@ -108,10 +108,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    public Phase Preflight(RestoreState state)
-        => InstallPhase.Preflight(context, Install(state, state.Desired, state.Pending), anyData: true);
+    public PhaseAction? Preflight(RestoreState state)
+        => InstallPreflight.Of(context, Install(state, state.Desired, state.Pending), anyData: true);
 
-    public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken) => InstallPhase.RequireSameCaAsync(
+    public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken) => InstallPreflight.RequireSameCaAsync(
         context, Install(state, state.Desired, state.Members), state.Ca.Certificate is { } pem ? Encoding.UTF8.GetBytes(pem) : null,
         cancellationToken);
 
@@ -266,9 +266,29 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         return await new BackupSchedule(context.With(desired)).AdoptAsync(desired, state.Members, cancellationToken);
     }
 
-    public Task StartAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken) => InstallPhase.RunAsync(
-        context, Install(state, restored, state.Members),
-        new() { Started = token => DisarmAsync(restored, token), TakesFirstBackup = false }, cancellationToken);
+    /// <param name="restored">Returns the topology of the restored cluster, which gets its backup schedule in an earlier phase.</param>
+    public Installer Installer(RestoreState state, Func<EtcdTopology> restored)
+        => new(context, () => Install(state, restored(), state.Members)) { Check = new() { AcceptsAlarms = true } };
+
+    /// <summary>Clears the alarms from the snapshot. They belong to old members, and NOSPACE would block all writes.</summary>
+    public async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(desired, cancellationToken);
+        if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
+        {
+            return;
+        }
+
+        // The restore has checked before its first change that the database is smaller than the quota.
+        context.Events.Warning(
+            $"The snapshot contains the alarm {string.Join(", ", armed.Alarms)}. "
+            + "Disarming the alarm, because the restored database is smaller than its quota.");
+        foreach ((string id, EtcdAlarmKind alarm)
+            in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
+        {
+            await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
+        }
+    }
 
     public async Task VerifyAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -507,30 +527,6 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         DataPosition?[] found = await Task.WhenAll(members.Where(m => state.Hosts[m.Name].Data.HasMember)
             .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));
         return found.Append(state.Source.Content is { } content ? DataPosition.Of(content) : null).Max(p => p?.Revision) ?? 0;
-    }
-
-    // Clears the etcd alarms that the restored cluster inherited from the snapshot. The alarms belong to old members that no longer exist.
-    // An inherited NOSPACE alarm would make the restored cluster reject writes.
-    private async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
-            () => context.Etcd.CheckAsync(desired, cancellationToken),
-            now => now.Any(r => r.Healthy || r.Alarms.Count > 0),
-            cancellationToken);
-        if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
-        {
-            return;
-        }
-
-        // The restore has checked before its first change that the database is smaller than the quota.
-        context.Events.Warning(
-            $"The snapshot contains the alarm {string.Join(", ", armed.Alarms)}. "
-            + "Disarming the alarm, because the restored database is smaller than its quota.");
-        foreach ((string id, EtcdAlarmKind alarm)
-            in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
-        {
-            await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
-        }
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)

@@ -38,9 +38,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = open.Contains(state.Source.Survivor);
         Phase saveSnapshot = SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive);
+        EtcdTopology restored = desired;
         return new(Summary(state),
         [
-            Restore.Preflight(state),
             new("find-restore-tool", "Check that the hosts can run the restore tool of the etcd image")
             {
                 Preconditions =
@@ -105,14 +105,15 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
             new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {
-                Pending = Change.OnWorkstation("update the topology"),
-                Apply = async token => Topology = await Restore.RecordAsync(state, token),
-            },
-            new("start-members", "Start all members, disarm any alarms saved in the snapshot, and wait until all are healthy")
-            {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
-                Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),
-                Apply = token => Restore.StartAsync(state, Topology, token),
+                Pending = Change.OnWorkstation("update the topology"),
+                Apply = async token => Topology = restored = await Restore.RecordAsync(state, token),
+            },
+            .. Restore.Installer(state, () => restored).Phases,
+            new("disarm-alarms", "Disarm the alarms that were saved in the snapshot")
+            {
+                Pending = Change.OnCluster("disarm the alarms, if there are any"),
+                Apply = token => Restore.DisarmAsync(restored, token),
             },
             new("verify-cluster", "Verify that the member list is correct, and that all members have the same data and accept writes")
             {
@@ -139,7 +140,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             },
         ])
         {
-            Details = open.Length == 0 ? null : Consequences(state),
+            Preflight = Restore.Preflight(state),
+            Notes = open.Length == 0 ? [] : Notes(state),
+            DataLoss = open.Length == 0 ? null : DataLoss(state),
+            Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
                 : token => Context.LockReachableAsync([.. Topology.Members.Where(m => state.Hosts.ContainsKey(m.Name))], token),
         };
@@ -178,16 +182,24 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
     }
 
-    // Returns the lines of the plan that say what is lost, and what else the operator should know before confirming.
-    private string Consequences(RestoreState state)
+    private string DataLoss(RestoreState state)
     {
+        if (request.IsCopy)
+        {
+            return $"none. {request.Original} and its control plane are not contacted.";
+        }
+
         long? revision = state.Source.Content is { } content ? DataPosition.Of(content).Revision : null;
         string newest = state.NewestKnownRevision > revision ? $", up to at least revision {state.NewestKnownRevision}" : "";
+        return revision is null
+            ? $"all writes that had not reached {state.Source.Survivor}."
+            : $"all writes after revision {revision}{newest}.";
+    }
+
+    private string[] Notes(RestoreState state)
+    {
         string?[] lines =
         [
-            "Data loss: " + (request.IsCopy ? $"none. {request.Original} and its control plane are not contacted."
-                : revision is not null ? $"all writes after revision {revision}{newest}."
-                : $"all writes that had not reached {state.Source.Survivor}."),
             state.Source.Backup is { HasLeader: false } ? "Backup: its member had no leader, so the data may be much older than the backup."
                 : state.Source.Backup is { IsAfterDataLoss: true } ? "Backup: it was taken after the cluster had lost data."
                 : null,
@@ -202,7 +214,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.",
             .. request.NewFile is null ? [] : RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"),
         ];
-        return string.Join('\n', lines.OfType<string>());
+        return [.. lines.OfType<string>()];
     }
 
     // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.

@@ -12,7 +12,7 @@ internal sealed record ClusterReport
     /// The version of the report's JSON schema. The minor number increases when keys are added. The major number increases when a key is
     /// removed or changed.
     /// </summary>
-    public const string CurrentVersion = "1.5";
+    public const string CurrentVersion = "2.0";
 
     public string SchemaVersion { get; } = CurrentVersion;
     public required ReportOrigin Origin { get; init; }
@@ -20,7 +20,6 @@ internal sealed record ClusterReport
     public required ReportCluster Cluster { get; init; }
     public required IReadOnlyList<ReportMember> Members { get; init; }
     public required ReportPlan? Plan { get; init; }
-    public required ReportRun? Run { get; init; }
     public required IReadOnlyList<ReportCertificate> Certificates { get; init; }
     public required IReadOnlyList<ReportFile> Files { get; init; }
     public required IReadOnlyList<string> Advisories { get; init; }
@@ -36,8 +35,6 @@ internal sealed record ReportSummary
     public required int HealthyMembers { get; init; }
     public required int HostsSeen { get; init; }
     public required int FilesValid { get; init; }
-    public required int? Changes { get; init; }
-    public required int? Restarts { get; init; }
     public required int? PendingChanges { get; init; }
     public required string? PendingProblem { get; init; }
     public required ReportExpiry? FirstExpiry { get; init; }

@@ -18,7 +18,6 @@ internal sealed class ClusterReporter(ClusterContext context, StatusFacts facts)
     /// <param name="queryHealth">Checks the health of the etcd endpoints. Null to skip the health check.</param>
     public async Task<ClusterReport> MakeAsync(
         PlanRequest request,
-        EtcdRun? run,
         Func<CancellationToken, Task<IReadOnlyList<EtcdEndpointHealth>>>? queryHealth,
         string? healthProblem,
         ReportOrigin origin,
@@ -38,7 +37,6 @@ internal sealed class ClusterReporter(ClusterContext context, StatusFacts facts)
                 BackupSchedule = facts.Schedule,
                 Pending = pending,
                 PendingProblem = problem,
-                Run = run,
             });
     }
 
@@ -88,7 +86,7 @@ internal sealed class ClusterReporter(ClusterContext context, StatusFacts facts)
         try
         {
             var planner = new ClusterPlanner(context.With(silent));
-            EtcdPlan? plan = (await planner.PlanAsync(request, cancellationToken)).Plan;
+            EtcdPlan? plan = (await planner.PlanAsync(request, cancellationToken)).CompletePlan;
             return (plan, plan is null ? string.Join("; ", failures.Order(StringComparer.Ordinal)) : null);
         }
         catch (EtcdHaException e)

@@ -20,8 +20,7 @@ internal static class ReportBuilder
                 .. MemberIdentities.Of(material.Topology, null).Zip(material.Hosts, (identity, host) => new ReportMember(
                     identity, host.Host, material.Health.FirstOrDefault(row => row.Member?.Name == identity.Member.Name))),
             ],
-            Plan = material.Run is { } run ? new(run.Plan, run.Steps) : material.Pending is { } plan ? new(plan, []) : null,
-            Run = material.Run is null ? null : new(material.Run),
+            Plan = material.Pending is { } plan ? new(plan) : null,
             Certificates = [.. material.Hosts.SelectMany(h => h.Certificates)],
             Files = [.. material.Hosts.SelectMany(h => h.Files)],
             Advisories = [.. Versions(material).SelectMany(EtcdAdvisories.Of)],

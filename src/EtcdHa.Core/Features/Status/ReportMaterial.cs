@@ -25,10 +25,4 @@ internal sealed record ReportMaterial(
 
     /// <summary>The reason why the cluster report contains no plan of pending changes. Null if the report contains a plan.</summary>
     public string? PendingProblem { get; init; }
-
-    /// <summary>
-    /// The result of an executed plan, such as an installation plan, that the cluster report includes. Null if the report includes no such
-    /// result.
-    /// </summary>
-    public EtcdRun? Run { get; init; }
 }

@@ -11,8 +11,6 @@ internal static class ReportSummarizer
 
     public static ReportSummary Of(ClusterReport report, ReportMaterial material)
     {
-        EtcdPlanStepResult[]? done = material.Run is null ? null
-            : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
         ReportHealth[] healthResults = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
         bool? healthy = healthResults.Length == 0
             ? null
@@ -23,8 +21,6 @@ internal static class ReportSummarizer
             HealthyMembers = healthResults.Count(h => h.Healthy),
             HostsSeen = report.Members.Count(m => m.Host.Problem is null),
             FilesValid = report.Files.Count(f => f.Valid),
-            Changes = done?.Length,
-            Restarts = done?.Count(s => s.Step.RestartsUnit is not null),
             PendingChanges = material.Pending?.Steps.Count,
             PendingProblem = material.PendingProblem,
             FirstExpiry = FirstExpiry(report, material),
@@ -64,11 +60,6 @@ internal static class ReportSummarizer
         if (material.HealthProblem is { } healthProblem)
         {
             yield return new(ReportSeverity.Warning, null, $"health was not checked: {healthProblem}");
-        }
-
-        if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
-        {
-            yield return new(ReportSeverity.Problem, null, $"the plan was run and ended with the outcome {run.Outcome}: {run.Reason}");
         }
 
         if (material.Pending is { IsEmpty: false } pending)

@@ -12,7 +12,6 @@ using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
@@ -195,7 +194,6 @@ internal sealed class StatusQuery : IAsyncDisposable
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(_topology, member);
         HostQuery<long?> size = DataDirectoryState.SizeQuery(_topology);
         HostQuery<long?> free = FreeSpaceQuery(_topology.DataDirectory);
-        HostQuery<EtcdRunJournal?> holder = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(_options.HostTimeout);
         try
@@ -203,14 +201,14 @@ internal sealed class StatusQuery : IAsyncDisposable
             HostSession session = await _hosts.OpenAsync(member, limit.Token);
             HostCertificates files = new(new(_clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, _topology, member));
             (IReadOnlyList<EtcdCertificateStatus> certificates, HostAnswer answer) = await files.OfNextStartAsync(
-                session, [host, data, size, free, holder], reply => reply.Of(host).Etcd.NextStart, limit.Token);
+                session, [host, data, size, free, HostRuns.Holder], reply => reply.Of(host).Etcd.NextStart, limit.Token);
             _details[member.Name] = new()
             {
                 FreeBytes = answer.Of(free),
                 DatabaseSize = answer.Of(size),
                 WrittenAt = answer.Of(data).WrittenAt,
                 CertificateFiles = certificates,
-                LockHolder = _options.IgnoresLocks ? null : answer.Of(holder),
+                LockHolder = _options.IgnoresLocks ? null : answer.Of(HostRuns.Holder),
             };
             return answer.Of(host);
         }

@@ -72,6 +72,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         ])
         {
             LeftOut = state.LeftOut,
+            DataLoss = "none. The data directories are renamed.",
+            Downtime = state.MustKeepQuorum ? null : "the uninstalled members no longer serve clients.",
             Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
         };
 

@@ -78,21 +78,31 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         [
             new("pull-images", "Pull the images on every host, and verify that their digests match")
             {
-                Preconditions = [token => CompareDataAsync(state.View, token), _ => RequireOnlyEtcdChanges(state.FirstPlan)],
+                Preconditions =
+                    [token => CompareDataAsync(state.View, token), token => Task.Run(() => RequireOnlyEtcdChanges(state.FirstPlan), token)],
                 Pending = Change.On(Topology.Members, [.. upgrade.Hops.Select(hop => $"pull {EtcdImage.For(hop)}").Distinct()]),
                 Apply = token => upgrade.PullAsync(Context, token),
             },
-            InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
 
             // When an upgrade step fails, check whether all members run the same etcd version. If they do, the upgrade was refused or
             // rolled back and there is nothing to resume, so delete the "upgrade in progress" record from the hosts.
-            .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
+            .. change.Select(phase => phase with { OnFailure = phase.OnFailure ?? EndRecordIfOneVersionAsync }),
             new("finish", "Compare the members' data, if all members run the same etcd version")
             {
                 Pending = Change.On(Topology.Members, "delete the unfinished-upgrade record, if all members run the same etcd version"),
                 Apply = token => FinishAsync(state, token),
             },
-        ]);
+        ])
+        {
+            Preflight = state.FirstPlan is { IsEmpty: true }
+                ? null
+                : InstallPreflight.Of(Context, Install(state, upgrade.Hops[0]), anyData: false),
+            Notes = upgrade.Hops.Any(hop => !state.IsHeldAt(hop) && upgrade.RaisesMinor(hop))
+                ? ["Undo: after the last member runs the new minor version, Update-EtcdCluster -Undo can NO LONGER ROLL BACK."]
+                : [],
+            DataLoss = "none.",
+            Downtime = state.FirstPlan is { } first ? PlanText.Downtime(first) : null,
+        };
     }
 
     /// <summary>Inspects the cluster, and determines the steps of the upgrade.</summary>
@@ -127,7 +137,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return state;
         }
 
-        EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).Plan;
+        EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
         return state with
         {
             FirstPlan = plan,
@@ -159,26 +169,62 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
                 Pending = Change.OnCluster($"enable the downgrade to {version.ToString(2)}"),
                 Apply = token => SetDowngradeAsync(version, token),
             }.When(upgrade.DowngradesDataBefore(hop)),
-            new($"restart-members/{name}", $"Restart one member at a time with etcd {version}, the leader last{RollbackNotice(state, hop)}")
-            {
-                Pending =
-                [
-                    .. Change.OnWorkstation("update the topology"),
-                    .. Change.On(
-                        state.MembersOf(hop), $"write {MemberSteps.KubeadmConfigPath} and the backup timer, unless they are up to date"),
-                    .. Change.On(restarted, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(hop)}, and restart etcd"),
-                ],
-                Apply = token => UpgradeToAsync(state, hop, token),
-            },
+            .. InstallPhases(state, hop).Where(phase => phase.IsNeeded).Select(phase => phase with { Id = $"{phase.Id}/{name}" }),
         ];
     }
 
-    // If an upgrade step moves all members to a newer etcd minor version, returns a warning that Update-EtcdCluster -Undo cannot roll the
-    // step back. Otherwise, returns an empty string.
-    private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
-        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
-            ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
-            : "";
+    private Phase[] InstallPhases(UpgradeState state, EtcdTopology hop)
+    {
+        bool isRefused = false;
+        OperationSettings settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store };
+        var installer = new Installer(Context with { Topology = hop, Settings = settings }, () => Install(state, hop))
+        {
+            RequirePlan = RequireAsync,
+            Check = new() { ReportsHealth = hop == state.Upgrade.Hops[^1] || state.IsHeldAt(hop) },
+        };
+        return
+        [
+            .. installer.Phases.Select(phase => phase with { OnFailure = token => PauseAsync(installer, token) }),
+            new("update-topology", $"Record etcd {ClusterUpgrade.VersionOf(hop)} in the topology, and wait until the cluster reports it")
+            {
+                Pending = Change.OnWorkstation("update the topology"),
+                Apply = token => CompleteAsync(state, hop, token),
+            },
+        ];
+
+        async Task RequireAsync(EtcdPlan plan, CancellationToken token)
+        {
+            try
+            {
+                RequireOnlyEtcdChanges(plan);
+            }
+            catch (EtcdHaException)
+            {
+                isRefused = true;
+                if (state.Upgrade.DowngradesDataBefore(hop))
+                {
+                    await SetDowngradeAsync(null, token);
+                    Context.Events.Warning("The etcd downgrade was cancelled.");
+                }
+
+                throw;
+            }
+        }
+
+        async Task PauseAsync(Installer failed, CancellationToken token)
+        {
+            if (failed.HasChangedHost)
+            {
+                Record(hop);
+            }
+
+            await EndRecordIfOneVersionAsync(token);
+            if (!isRefused)
+            {
+                throw await PausedAsync(hop, token);
+            }
+        }
+    }
 
     private PlanRequest Install(UpgradeState state, EtcdTopology hop)
         => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install) { Kept = state.Manifests };
@@ -221,7 +267,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     // Throws if an upgrade's plan would change anything on the hosts other than the etcd manifest, kubeadmcfg.yaml and the backup timer.
     // The operator has confirmed only a version change.
-    private Task RequireOnlyEtcdChanges(EtcdPlan? plan)
+    private void RequireOnlyEtcdChanges(EtcdPlan? plan)
     {
         string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
             && s.Component is not (EtcdComponent.StaticPod or EtcdComponent.BackupTimer)
@@ -234,7 +280,10 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
 
-        return plan is null ? Task.CompletedTask : InstallProcedure.RequireQuorum(plan, Context.Settings);
+        if (plan is not null)
+        {
+            Installer.RequireQuorum(plan, Context.Settings);
+        }
     }
 
     private Task CompareDataAsync(ClusterView view, CancellationToken cancellationToken)
@@ -269,67 +318,37 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
     }
 
-    private async Task UpgradeToAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
+    private async Task CompleteAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
     {
-        (ClusterUpgrade upgrade, bool isHeld) = (state.Upgrade, state.IsHeldAt(hop));
-        bool isDone;
-        try
-        {
-            isDone = await InstallAsync(state, hop, cancellationToken);
-        }
-        catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
-            && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
-        {
-            // The downgrade was refused before any member was changed. This command had already enabled etcd's downgrade mode, so disable
-            // the downgrade mode again.
-            await SetDowngradeAsync(null, cancellationToken);
-            Context.Events.Warning("The etcd downgrade was cancelled.");
-            throw;
-        }
-
-        if (isDone && !isHeld && !await ClusterUpgrade.WaitForClusterVersionAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
+        Record(hop);
+        bool isHeld = state.IsHeldAt(hop);
+        if (!isHeld && !await ClusterUpgrade.WaitForClusterVersionAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
                 $"All members run the etcd image {hop.ImageTag}, but the cluster version that etcd reports does not match that image yet. "
                 + "Run Get-EtcdCluster for details.");
-            isDone = hop == upgrade.Hops[^1];
+            if (hop != state.Upgrade.Hops[^1])
+            {
+                throw await PausedAsync(hop, cancellationToken);
+            }
         }
 
-        if (!isDone)
-        {
-            string versions = ClusterUpgrade.Versions(await ObserveClusterAsync(cancellationToken));
-            throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
-        }
-
-        // The etcd version change has finished, so clear the "downgrade in progress" marker in the staging folder. However, keep the marker
-        // if this command has downgraded etcd's data format, or if -HoldLast has left one member on a different etcd version.
-        Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
+        // The marker stays if this command has downgraded etcd's data format, or if -HoldLast has left a member on another version.
+        Context.Staging.IsDowngrading &= state.Upgrade.DowngradesData || isHeld;
     }
 
-    // Installs one etcd version on the hosts; an upgrade can pass through several versions. Returns false if the installation failed on a
-    // host. The caller does not need to report that failure, because it has already been reported.
-    private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
+    private void Record(EtcdTopology hop)
     {
-        EtcdRun? run = await InstallPhase.RunAsync(
-            Context with { Topology = hop, Settings = Context.Settings with { ChecksV2Store = state.Upgrade.ChecksV2Store } },
-            Install(state, hop), new() { ChecksHosts = hop != state.Upgrade.Hops[0], Check = RequireOnlyEtcdChanges }, cancellationToken);
-        if (run is null)
-        {
-            return false;
-        }
-
-        // Record the newly installed version in the operator's topology file. Skip this if the installation's outcome is Failed, which
-        // means that no host was changed.
-        if (run.Outcome != EtcdRunOutcome.Failed)
-        {
-            CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);
-            TopologyRecorder.RecordInFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
-            Topology = run.Topology;
-        }
-
-        Context.Events.Detail(run);
-        return run.Outcome is EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged;
+        CaKeyPlacement.Record(hop, Context.StagingPath, Context.Events.Warning);
+        TopologyRecorder.RecordInFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
+        Topology = hop;
     }
+
+    private async Task<EtcdClusterException> PausedAsync(EtcdTopology hop, CancellationToken cancellationToken)
+        => new(EtcdError.UpgradePaused, Context.Topology, ClusterUpgrade.Versions(await ObserveClusterAsync(cancellationToken)))
+        {
+            Subject = hop,
+        };
 
     private async Task FinishAsync(UpgradeState state, CancellationToken cancellationToken)
     {

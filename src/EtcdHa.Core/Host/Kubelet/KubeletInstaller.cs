@@ -158,7 +158,6 @@ internal static class KubeletInstaller
         string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
         RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
-        tools.OnWaiting?.Invoke();
         script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
         RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
         if (answer.ExitCode == UnitRestart.NotRunning)

@@ -171,7 +171,7 @@ internal static class HostLockScript
         RunIdentity who = run.Identity;
         return FormattableString.Invariant($$"""
             run={{Quote(who.RunId)}} owner={{Quote(who.Owner)}} pid={{who.ProcessId}} command={{Quote(who.Command)}}
-            cluster={{Quote(who.Cluster)}} plan={{Quote(who.PlanHash)}}
+            cluster={{Quote(who.Cluster)}}
             held={{(isHeld ? 1 : 0)}} seen={{Quote(seen ?? "any")}} expiry={{(int)Math.Ceiling(run.Times.Expiry.TotalSeconds)}}
 
             """);

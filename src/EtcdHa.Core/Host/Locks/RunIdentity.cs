@@ -10,8 +10,7 @@ namespace EtcdHa.Core.Host.Locks;
 /// <param name="RunId">A unique ID made of a timestamp and a random suffix. It contains only letters, digits and '-'.</param>
 /// <param name="Owner">The operator who runs the cmdlet, as <c>user@workstation</c>.</param>
 /// <param name="Cluster">The names of the cluster's members.</param>
-/// <param name="PlanHash">The hash of the plan that the cmdlet applies; empty for a cmdlet without a plan.</param>
-internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster, string PlanHash)
+internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster)
 {
     /// <summary>Creates the identity of a new cmdlet execution in this process, with a unique ID.</summary>
     public static RunIdentity OfThisProcess(string command, DateTimeOffset now) => new(
@@ -20,11 +19,10 @@ internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, st
         Sanitize($"{Environment.UserName}@{Environment.MachineName}"),
         Environment.ProcessId,
         Sanitize(command),
-        "",
         "");
 
-    public RunIdentity On(EtcdTopology topology, string planHash = "")
-        => this with { Cluster = Sanitize(string.Join(',', topology.Members.Select(m => m.Name))), PlanHash = Sanitize(planHash) };
+    public RunIdentity On(EtcdTopology topology)
+        => this with { Cluster = Sanitize(string.Join(',', topology.Members.Select(m => m.Name))) };
 
     // Replace '|' and control characters, because journal lines use '|' as the field separator.
     private static string Sanitize(string text) => new([.. text.Select(c => char.IsControl(c) || c == '|' ? '_' : c).Take(200)]);

@@ -117,7 +117,6 @@ internal static class RunJournalReader
             ProcessId = (int)Number(fields, "pid"),
             Command = Text(fields, "command"),
             Cluster = Text(fields, "cluster"),
-            PlanHash = Text(fields, "plan") is { Length: > 0 } hash ? hash : null,
             State = state,
             StartedAt = Time(Text(fields, "since")),
             Steps = steps,

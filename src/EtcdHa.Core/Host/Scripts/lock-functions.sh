@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Functions for a host's lock and journal. HostLockScript.cs describes both, and the exit codes.
-# Needs $run, $owner, $pid, $command, $cluster, $plan, $expiry and the function changes.
+# Needs $run, $owner, $pid, $command, $cluster, $expiry and the function changes.
 
 lock=/run/etcdha/lock journal=/var/lib/etcdha/run
 take() { tries=${2:-40}; until flock -n "$1"; do tries=$((tries - 1)); [ "$tries" -gt 0 ] || return 1; sleep 0.25; done; }
@@ -12,7 +12,7 @@ print_file() { [ ! -f "$2" ] || { cat -- "$2"; echo; } | sed "s/^/$1|/"; }
 count() { changes; echo "$((${changes:-0} + 1))" > /run/etcdha/changes; }
 who() {
     printf 'run|%s\nowner|%s\npid|%s\ncommand|%s\n' "$run" "$owner" "$pid" "$command"
-    printf 'cluster|%s\nplan|%s\nsince|%s\n' "$cluster" "$plan" "$since"
+    printf 'cluster|%s\nsince|%s\n' "$cluster" "$since"
 }
 write_lock() { { who; printf 'beat|%s\nexpiry|%s\n' "$up" "$expiry"; } > "$lock.new"; mv -f -- "$lock.new" "$lock"; }
 is_alive() { beat=$(field "$lock" beat) life=$(field "$lock" expiry); [ "$((up - ${beat:-0}))" -lt "${life:-0}" ]; }

@@ -99,9 +99,14 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     // the first selected member is copied.
     private protected override bool IsPerTopology => true;
 
+    // The member's host is not changed.
+    private protected override void Check(ClusterWork cluster, EtcdMember member)
+    {
+    }
+
     // Run the safety checks on the etcd hosts before any file is copied to the control plane. Only the etcd hosts can show whether the CA
     // in the staging folder is still the CA that the cluster uses.
-    private protected override Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected override Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa }
             ? Task.CompletedTask
             : cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);

@@ -131,6 +131,36 @@ internal sealed class ClusterWork(
     /// </summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
+    /// <summary>Writes an error for each member that fails a check, and leaves it out of <see cref="Members"/>.</summary>
+    public void KeepPassing(Action<EtcdMember> check)
+    {
+        List<Failure> failures = [];
+        foreach (EtcdMember member in members)
+        {
+            try
+            {
+                check(member);
+            }
+            catch (EtcdHaException e)
+            {
+                failures.Add(new(e, member));
+            }
+        }
+
+        members = [.. members.Except(failures.Select(failure => failure.Member!))];
+        WriteErrors(failures);
+    }
+
+    /// <summary>Writes a non-terminating error for each failure.</summary>
+    public void WriteErrors(IReadOnlyList<Failure> failures)
+    {
+        foreach (Failure failure in failures)
+        {
+            string? host = failure.Member?.Name;
+            pipeline.WriteError(ErrorRecords.From(failure.Error, (object?)host ?? topology, host));
+        }
+    }
+
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
     /// <summary>
@@ -173,7 +203,7 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>Asks the user to confirm a plan. With -WhatIf, only shows the plan.</summary>
-    public Task<bool> ConfirmAsync(string plan) => pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", activity);
+    public Task<bool> ConfirmAsync(PlanPrompt plan) => pipeline.ShouldProcessAsync(plan.Full, plan.Brief + "\nRun this plan?", activity);
 
     /// <summary>
     /// Waits until this cluster may be changed, if the pipeline has several clusters. <see cref="ConfirmAsync"/> also waits, so only a

@@ -8,7 +8,7 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class DisruptiveGuideCommand : GuideCommand
 {
-    private bool _confirmsPlan;
+    private bool _confirmsRoutinePlan;
 
     /// <summary>
     /// Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the
@@ -24,11 +24,11 @@ public abstract class DisruptiveGuideCommand : GuideCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    private protected sealed override bool ConfirmsPlan => _confirmsPlan;
+    private protected sealed override bool ConfirmsRoutinePlan => _confirmsRoutinePlan;
 
     // Decides when the cmdlet asks for confirmation. With the default $ConfirmPreference (High), the cmdlet asks only before stopping or
     // restarting a running etcd. For example, the cmdlet does not ask before installing a new cluster.
-    private protected sealed override void Begin() => _confirmsPlan = IsDryRun
+    private protected sealed override void Begin() => _confirmsRoutinePlan = IsDryRun
         || MyInvocation.BoundParameters.ContainsKey("Confirm")
         || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)
         || preference != ConfirmImpact.High;

@@ -23,36 +23,36 @@ public abstract class GuideCommand : ClusterCommand
     /// default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    /// <summary>
-    /// Whether the cmdlet calls ShouldProcess once to confirm all planned changes together. If false, the cmdlet asks for confirmation only
-    /// when it is about to stop or restart a running etcd.
-    /// </summary>
-    private protected virtual bool ConfirmsPlan => true;
+    /// <summary>Whether the cmdlet asks for confirmation even if no running member is disturbed.</summary>
+    private protected virtual bool ConfirmsRoutinePlan => true;
 
-    // Refuses only a read-only cluster. The other safety checks are postponed to ConnectAsync, which runs after the user has confirmed the
-    // changes. Those checks need SSH connections. Postponing them means that no host is contacted if -WhatIf is set or a required local
-    // file is missing.
-    private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => ChangeOf(cluster.Members) is { WorksOnReadOnlyCluster: false } && ReadOnlyRule.Refusal(cluster.Topology) is { } refusal
-            ? throw refusal : Task.CompletedTask;
+    /// <summary>Checks a member without contacting its host. A member that fails is left out.</summary>
+    private protected virtual void Check(ClusterWork cluster, EtcdMember member) => cluster.Hosts.TargetOf(member);
 
-    /// <summary>
-    /// Opens the SSH connections to the members' hosts, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).
-    /// </summary>
-    private protected virtual Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    // No host is contacted with -WhatIf, or if no member passes the checks on the workstation.
+    private protected sealed override async Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        if (ChangeOf(cluster.Members) is { WorksOnReadOnlyCluster: false } && ReadOnlyRule.Refusal(cluster.Topology) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        cluster.KeepPassing(member => Check(cluster, member));
+        if (!IsDryRun && cluster.Members.Count > 0)
+        {
+            await GuardHostsAsync(cluster, cancellationToken);
+        }
+    }
+
+    /// <summary>Connects to the hosts, and runs the <see cref="ClusterGuard"/>.</summary>
+    private protected virtual Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         foreach (EtcdMember member in cluster.Members)
         {
-            try
+            ResolvedSshTarget target = cluster.Hosts.TargetOf(member);
+            foreach (string text in target.Notices.Append(ConnectionMessage(target)))
             {
-                ResolvedSshTarget target = cluster.Hosts.TargetOf(member);
-                target.Notices.Append(ConnectionMessage(target)).ToList()
-                    .ForEach(text => cluster.Pipeline.WriteVerbose($"{member}: {text}"));
-            }
-            catch (EtcdHaException)
-            {
-                // This host's SSH settings are invalid. Ignore the error for now: the cmdlet reports it later, when it tries to work on the
-                // host, and then skips the host.
+                cluster.Pipeline.WriteVerbose($"{member}: {text}");
             }
         }
 
@@ -61,32 +61,31 @@ public abstract class GuideCommand : ClusterCommand
 
     private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
+        if (cluster.Members.Count == 0)
+        {
+            return;
+        }
+
         ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits with { IsDryRun = IsDryRun });
+        RunEvents events = context.Events with { Detail = cluster.Pipeline.WriteObject, PhaseEnded = _ => { } };
         try
         {
-            RunEvents events = context.Events with
-            {
-                Detail = cluster.Pipeline.WriteObject,
-                PhaseEnded = _ => { },
-                ConfirmDisruption = ConfirmsPlan ? context.Events.ConfirmDisruption : cluster.ConfirmAsync,
-            };
             await Runner.RunAsync(context.With(events), run => Create(run, cluster.Members), ConfirmAsync, cancellationToken);
         }
         catch (ProcedureFailedException e)
         {
-            foreach (Failure failure in e.Failures)
-            {
-                string? host = failure.Member?.Name;
-                cluster.Pipeline.WriteError(ErrorRecords.From(failure.Error, (object?)host ?? cluster.Topology, host));
-            }
+            cluster.WriteErrors(e.Failures);
         }
 
-        async Task<bool> ConfirmAsync(string plan)
+        async Task<bool> ConfirmAsync(PlanPrompt plan)
         {
-            await (ConfirmsPlan ? Task.CompletedTask : cluster.BeginChangesAsync());
-            bool isConfirmed = !ConfirmsPlan || await cluster.ConfirmAsync(plan);
-            await (isConfirmed ? ConnectAsync(cluster, cancellationToken) : Task.CompletedTask);
-            return isConfirmed;
+            if (ConfirmsRoutinePlan || !plan.IsRoutine)
+            {
+                return await cluster.ConfirmAsync(plan);
+            }
+
+            await cluster.BeginChangesAsync();
+            return true;
         }
     }
 }

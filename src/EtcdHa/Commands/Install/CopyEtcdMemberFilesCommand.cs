@@ -45,6 +45,17 @@ public sealed class CopyEtcdMemberFilesCommand : DisruptiveGuideCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ReplaceCa ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);
 
+    private protected override void Check(ClusterWork cluster, EtcdMember member)
+    {
+        if (!IsDryRun)
+        {
+            FilesComponent.RequireStaged(cluster.Topology, member, cluster.StagingPath, DateTimeOffset.UtcNow);
+        }
+
+        base.Check(cluster, member);
+    }
+
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new MemberFilesStep(context, members) { ReplacesCa = ReplaceCa };
+        => new ComponentProcedure(
+            context, new(context.Topology, members, context.StagingPath, new()), new FilesComponent { ReplacesCa = ReplaceCa });
 }

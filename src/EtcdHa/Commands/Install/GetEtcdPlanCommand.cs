@@ -15,8 +15,7 @@ namespace EtcdHa.Commands;
 /// <para>The plan contains only the hashes of keys and certificates, not their content. A key or certificate that does not exist yet has no
 /// hash. For a new cluster, the cmdlet generates the initial-cluster-token and stores it in the plan.</para>
 /// <para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan
-/// without that host, select the other members with -Member. To apply a plan, pass it to Invoke-EtcdPlan. To save a plan, use
-/// Export-EtcdPlan.</para>
+/// without that host, select the other members with -Member. To make the changes, run Install-EtcdCluster.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -42,7 +41,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
     {
         var planner = new ClusterPlanner(cluster.Context);
         PlanningResult planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
-        if (planned.Plan is { } plan)
+        if (planned.CompletePlan is { } plan)
         {
             foreach (string warning in plan.Warnings)
             {

@@ -8,14 +8,14 @@ namespace EtcdHa.Commands;
 
 /// <summary>Installs a cluster, or makes an existing cluster match its topology.</summary>
 /// <remarks>
-/// <para>The cmdlet shows the same plan as Get-EtcdPlan and prompts for confirmation, unless you specify -Confirm:$false. It then runs the
-/// host checks of Test-EtcdHost and makes the planned changes. Finally, it verifies every installed file and waits until etcd is healthy.
-/// With -WhatIf, the cmdlet shows the plan and changes nothing.</para>
+/// <para>The cmdlet runs the host checks of Test-EtcdHost, summarizes its plan, and prompts for confirmation, unless you specify
+/// -Confirm:$false. It then makes the planned changes, verifies every installed file and waits until etcd is healthy. With -WhatIf, the
+/// cmdlet shows the same details as Get-EtcdPlan, and changes nothing.</para>
 /// <para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</para>
 /// <para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again
 /// to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</para>
-/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun object, which lists every step, file check
-/// and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property has an EtcdEndpointHealth object for each member. If the
+/// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -88,7 +88,8 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            Options = new() { ChecksHosts = !SkipHostCheck, EndsBootstrap = true },
+            ChecksHosts = !SkipHostCheck,
+            EndsBootstrap = true,
         };
     }
 }

@@ -47,5 +47,5 @@ public sealed class InstallEtcdImageCommand : GuideCommand
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ImageStep(context, members) { Timeout = Timeout };
+        => new PullImagesProcedure(context, members, Timeout);
 }

@@ -58,5 +58,5 @@ public sealed class InstallEtcdKubeletServiceCommand : DisruptiveGuideCommand
     private protected override OperationSettings Limits => base.Limits with { KubeletTimeout = KubeletTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new KubeletStep(context, members);
+        => new ComponentProcedure(context, new(context.Topology, members, context.StagingPath, new()), new KubeletComponent());
 }

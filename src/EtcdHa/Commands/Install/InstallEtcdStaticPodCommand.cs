@@ -64,5 +64,8 @@ public sealed class InstallEtcdStaticPodCommand : DisruptiveGuideCommand
     private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new StaticPodStep(context, members) { Generator = Generator, StaleData = StaleData, SkipsFileCheck = SkipFileCheck };
+        => new ComponentProcedure(
+            context,
+            new(context.Topology, members, context.StagingPath, new() { StaleData = StaleData }),
+            new StaticPodComponent { Generator = Generator, SkipsFileCheck = SkipFileCheck, IsAlone = true });
 }

@@ -49,11 +49,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(FileInfo))]
 public sealed class ExportEtcdReportCommand : PlanCommand
 {
-    private const string OfRun = "Run";
-
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly List<EtcdRun?> _runs = [];
     private readonly List<EtcdBackup> _backups = [];
 
     private (string? Ca, string? Certificate, string? Key) _client;
@@ -64,7 +61,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = TopologyPiped)]
-    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfRun)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
@@ -73,7 +69,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     /// </summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = TopologyPiped)]
-    [Parameter(Mandatory = true, Position = 0, ParameterSetName = OfRun)]
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set => field = this.BindOnce(value); } = "";
 
@@ -111,13 +106,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <summary>
-    /// The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also
-    /// includes the plan and the steps of that operation.
-    /// </summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
-    public EtcdOperation? Run { get; set; }
-
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
@@ -144,8 +132,6 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         }
     }
 
-    private protected override void Collect() => _runs.Add(Run?.Details.OfType<EtcdRun>().LastOrDefault());
-
     private protected override void Check(EtcdTopology topology)
     {
         _topology ??= topology;
@@ -168,15 +154,13 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             files.RequireFree();
         }
 
-        EtcdRun? run = _runs.FindLast(r => r is not null);
-        var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, run?.Plan.Settings ?? Settings);
+        var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
         StatusOptions options = new() { Backups = BackupPath.Length > 0 ? _backups : null, ChecksBackupsAndControlPlane = true };
         var reporter = new ClusterReporter(cluster.Context, await cluster.ReadFactsAsync(options, cancellationToken));
         ClusterReport report = await reporter.MakeAsync(
             request,
-            run,
             credentials is null
                 ? null
                 : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),

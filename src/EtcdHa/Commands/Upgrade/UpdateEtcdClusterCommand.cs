@@ -30,7 +30,7 @@ namespace EtcdHa.Commands;
 /// <para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</para>
 /// <para>The cmdlet records the new version in the topology file and in the staging folder. The Topology property of the returned object
 /// contains the updated topology.</para>
-/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property has the health and the version of each member afterwards. If
 /// the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_UpgradeRollback.</para>
 /// </remarks>

@@ -29,7 +29,7 @@ public sealed class CaKeyPlacementTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         cluster.Topology = cluster.Topology with { CaKeyHost = "none" };
-        EtcdRun run = await cluster.RunAsync(await cluster.PlanAsync());
+        EtcdOperation run = await cluster.RunAsync(await cluster.PlanAsync());
         cluster.Topology = run.Topology with { CaKeyHost = null };
         Directory.Delete(cluster.Host["/etc/kubernetes/pki"], recursive: true);
         File.Delete(cluster.Host["/etc/kubernetes/manifests/etcd.yaml"]);
@@ -47,7 +47,7 @@ public sealed class CaKeyPlacementTests
         TopologyStore.Export(cluster.Topology, file, withSchema: false, replace: false);
         EtcdTopology held = cluster.Topology = TopologyStore.Load(file);
 
-        EtcdRun run = await cluster.RunAsync(await cluster.PlanAsync());
+        EtcdOperation run = await cluster.RunAsync(await cluster.PlanAsync());
         CaKeyPlacement.Record(run.Topology, cluster.StagingPath, Assert.Fail);
 
         Assert.Equal("infra0", TopologyStore.Load(file).CaKeyHost);

@@ -137,18 +137,6 @@ public sealed class ClusterPlannerTests
         Assert.Contains(cluster.StagingPath, error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_same_host_has_the_same_state_hash_and_another_one_when_anything_differs()
-    {
-        await using TestCluster cluster = await TestCluster.CreateAsync();
-        await TakeSingleStepsAsync(cluster);
-
-        string first = (await cluster.PlanAsync()).Hosts[0].StateSha256;
-        Assert.Equal(first, (await cluster.PlanAsync()).Hosts[0].StateSha256);
-        cluster.Host.Write("/etc/kubernetes/pki/etcd/peer.crt", cluster.Host.Read("/etc/kubernetes/pki/etcd/peer.crt"), "600");
-        Assert.NotEqual(first, (await cluster.PlanAsync()).Hosts[0].StateSha256);
-    }
-
     // What New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod do.
     internal static async Task TakeSingleStepsAsync(TestCluster cluster)
     {

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 
@@ -18,9 +19,9 @@ public sealed class InstallProcedureClusterTests
 
         Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
         Wording.Approve(plan.Steps.Where(s => s.RestartsEtcd).Select(s => $"{s.Member}: {s.QuorumEffect}"));
-        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0" });
+        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0" });
 
-        Assert.Equal((EtcdRunOutcome.Completed, ""), (run.Outcome, run.Reason));
+        Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
         Assert.Equal(["infra1", "infra2", "infra0"], _placed);
     }
 
@@ -31,15 +32,14 @@ public sealed class InstallProcedureClusterTests
         string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
+        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
 
         // Its old manifest is put back, so that it was restarted twice.
         Assert.Equal(["infra1", "infra1"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
-        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value).ErrorId);
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
-        Assert.All(run.Steps.Where(r => r.Step.Member?.Name is "infra0" or "infra2" && r.Step.HostName is not null), r => Assert.Equal(EtcdPlanStepOutcome.Skipped, r.Outcome));
-        Assert.Contains(run.Steps, r => r.Error.StartsWith("skipped after a failure: infra1", StringComparison.Ordinal) || r.Error.Contains("infra1: down", StringComparison.Ordinal));
+        Assert.Equal(2, run.ErrorIds().Count(id => id == "MemberSkipped"));
     }
 
     [Fact]
@@ -48,10 +48,10 @@ public sealed class InstallProcedureClusterTests
         await using TestCluster cluster = await RunningAsync(hasKubelets: false);
         string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
 
-        EtcdRun run = await cluster.RunAsync(await ChangedAsync(cluster));
+        EtcdOperation run = await cluster.RunAsync(await ChangedAsync(cluster));
 
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
-        (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
+        (EtcdMember member, Exception error) = Cause(cluster);
         Assert.Equal(("infra1", "MemberRestartTimeout"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
     }
@@ -62,11 +62,11 @@ public sealed class InstallProcedureClusterTests
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (question, m) => question == 0 || m.Name != "infra2" });
+        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (question, m) => question == 0 || m.Name != "infra2" });
 
         Assert.Equal(["infra2"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
-        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value).ErrorId);
     }
 
     // Such as after a quota of a few bytes: all endpoints answer, and no write is taken.
@@ -79,7 +79,7 @@ public sealed class InstallProcedureClusterTests
         await cluster.RunAsync(plan, health: new FakeHealth { Alarms = () => _placed.Count > 0 ? ["NOSPACE"] : [] });
 
         Assert.Equal(["infra1", "infra1"], _placed);
-        EtcdTimeoutException error = Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value);
+        EtcdTimeoutException error = Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value);
         Assert.Equal("ManifestRolledBack", error.ErrorId);
         Assert.Contains("NOSPACE", error.Message, StringComparison.Ordinal);
     }
@@ -100,7 +100,7 @@ public sealed class InstallProcedureClusterTests
         });
 
         Assert.Equal(["infra1"], _placed);
-        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value).ErrorId);
     }
 
     [Fact]
@@ -110,7 +110,9 @@ public sealed class InstallProcedureClusterTests
         cluster.Chosen = [cluster.Topology.Members[0]];
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" }));
+        string down = "";
+        EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(
+            () => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != down }, atPrompt: () => down = "infra2"));
 
         Assert.Equal("PlanOutdated", error.ErrorId);
         Wording.Approve(error.Message);
@@ -138,7 +140,7 @@ public sealed class InstallProcedureClusterTests
         EtcdPlan plan = await cluster.PlanAsync();
         Fail(cluster["infra2"]);
 
-        EtcdRun run = await cluster.RunAsync(plan);
+        EtcdOperation run = await cluster.RunAsync(plan);
 
         Assert.Equal(EtcdRunOutcome.Partial, run.Outcome);
         Assert.Equal(["infra0", "infra1"], _placed.Order());
@@ -150,6 +152,42 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    public async Task A_single_step_restarts_running_members_one_at_a_time_and_has_a_result_for_each()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await ChangedAsync(cluster);
+
+        EtcdOperation run = await cluster.RunAsync(
+            context => new ComponentProcedure(context, cluster.Request(), new StaticPodComponent { IsAlone = true }), health: new FakeHealth { Leader = "infra0" });
+
+        Assert.Equal(["infra1", "infra2", "infra0"], _placed);
+        Assert.Equal(_placed, run.Details.Cast<EtcdStaticPod>().Select(pod => pod.Member.Name));
+        Assert.False(cluster.Prompts[^1].IsRoutine);
+    }
+
+    [Fact]
+    public async Task A_single_step_that_changes_nothing_is_routine_and_has_a_result_for_each_member()
+    {
+        await using TestCluster cluster = await RunningAsync();
+
+        EtcdOperation run = await cluster.RunAsync(context => new ComponentProcedure(context, cluster.Request(), new KubeletComponent()));
+
+        Assert.Equal([EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], run.Details.Cast<EtcdKubeletService>().Select(row => row.Status));
+        Assert.True(cluster.Prompts[^1].IsRoutine);
+    }
+
+    [Fact]
+    public async Task The_prompts_of_a_first_installation_and_of_a_changed_flag_fit_one_window_and_end_with_the_risks()
+    {
+        await using TestCluster cluster = await RunningAsync();
+
+        await cluster.RunAsync(await ChangedAsync(cluster));
+
+        Assert.All(cluster.Prompts, prompt => Assert.InRange(prompt.Brief.Split('\n').Length, 5, 26));
+        Wording.Approve(cluster.Prompts.Select(prompt => prompt.Brief));
+    }
+
+    [Fact]
     public async Task A_new_cluster_is_not_started_on_a_minority()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
@@ -158,11 +196,15 @@ public sealed class InstallProcedureClusterTests
         Fail(cluster["infra1"]);
         Fail(cluster["infra2"]);
 
-        EtcdRun run = await cluster.RunAsync(plan);
+        EtcdOperation run = await cluster.RunAsync(plan);
 
         Assert.Empty(_placed);
-        Wording.Approve(run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Component == EtcdComponent.StaticPod).Error);
+        Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
+        Wording.Approve(cluster.Warnings.Last());
     }
+
+    private static KeyValuePair<EtcdMember, Exception> Cause(TestCluster cluster)
+        => Assert.Single(cluster.Failures, failure => failure.Value is not EtcdHaException { ErrorId: "MemberSkipped" });
 
     private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
 

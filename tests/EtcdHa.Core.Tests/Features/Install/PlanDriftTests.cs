@@ -16,7 +16,7 @@ public sealed class PlanDriftTests
         StagingPath = "/staging",
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,
-        Hosts = [new EtcdPlanHost { Member = Member, HostName = "ubuntu@10.0.0.6", StateSha256 = "", IsEtcdRunning = true }],
+        Hosts = [new EtcdPlanHost { Member = Member, HostName = "ubuntu@10.0.0.6", IsEtcdRunning = true }],
         Steps =
         [
             new EtcdPlanStep
@@ -29,38 +29,29 @@ public sealed class PlanDriftTests
     };
 
     [Fact]
-    public void A_plan_that_shows_what_is_fits_also_while_others_come_and_go()
+    public void Fewer_steps_and_another_number_of_healthy_members_are_no_drift()
     {
         PlanDrift.ThrowIfDrifted(Now, Now);
         PlanDrift.ThrowIfDrifted(With(s => s with { QuorumEffect = "etcd on infra0 restarts; 3 of 5 stay healthy, quorum 3" }), Now);
         PlanDrift.ThrowIfDrifted(Now, Now with { Steps = [] });
     }
 
-    // Each is what somebody reads before the plan is run.
     [Fact]
-    public void Whatever_is_shown_otherwise_than_it_is_is_refused()
+    public void A_step_that_the_confirmed_plan_does_not_show_is_drift()
     {
         EtcdPlan[] edited =
         [
-            With(s => s with { Diff = "-a\n+c\n" }),
-            With(s => s with { Diff = "" }),
-            With(s => s with { Reason = "mode 0644, desired 0600" }),
-            With(s => s with { Change = EtcdChange.Created }),
-            With(s => s with { Action = "Read file" }),
-            With(s => s with { QuorumEffect = "" }),
-            With(s => s with { QuorumEffect = "etcd on infra0 keeps running" }),
+            Now with { Steps = [] },
+            With(s => s with { Before = null }),
             With(s => s with { RestartsEtcd = false }),
             With(s => s with { After = new() }),
             With(s => s with { HostName = "ubuntu@10.0.0.9" }),
-            Now with { Hosts = [Now.Hosts[0] with { HostName = "ubuntu@10.0.0.9" }] },
-            Now with { Hosts = [Now.Hosts[0] with { KubeletVersion = "v1.36.3" }] },
         ];
         Assert.All(edited, plan => Assert.Throws<EtcdPlanException>(() => PlanDrift.ThrowIfDrifted(plan, Now)));
     }
 
-    // Steps that fit another topology can be written into a file, too: then it is seen.
     [Fact]
-    public void What_decides_on_everything_else_is_shown_whatever_the_steps_are()
+    public void The_text_of_a_plan_shows_the_settings_of_the_topology()
     {
         string shown = PlanText.Of(Now with
         {

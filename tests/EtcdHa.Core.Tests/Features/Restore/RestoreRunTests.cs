@@ -249,7 +249,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         await using EtcdClusterClient health = Health(Cluster.Hosts);
         RestoreRequest request = Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" } };
-        await Runner.RunAsync(Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), DeclineAsync, Token);
+        await Runner.RunAsync(Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), plan => DeclineAsync(plan.Full), Token);
 
         Wording.Mentions(plan, Command, "without encryption", "planted");
 

@@ -122,5 +122,5 @@ public sealed class ClusterReporterTests
     private static void InstallCrictl(TestHost host) => host.Install("crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
 
     private static Task<ClusterReport> ReportAsync(TestCluster cluster) => new ClusterReporter(cluster.Context(), ModelFacts.Of(new([ModelHost.Healthy]))).MakeAsync(
-        cluster.Request(), null, null, "not asked here", new ReportOrigin(default, "ada", "ws1", "1.2.3"), TestContext.Current.CancellationToken);
+        cluster.Request(), null, "not asked here", new ReportOrigin(default, "ada", "ws1", "1.2.3"), TestContext.Current.CancellationToken);
 }

@@ -11,7 +11,7 @@ public sealed class ReportBuilderTests
 
         Assert.True(summary.Healthy);
         Assert.Equal((3, 3, 9), (summary.HealthyMembers, summary.HostsSeen, summary.FilesValid));
-        Assert.Equal((null, null, 0, null), (summary.Changes, summary.Restarts, summary.PendingChanges, summary.PendingProblem));
+        Assert.Equal((0, null), (summary.PendingChanges, summary.PendingProblem));
         Assert.Equal(("etcd/server", "infra0", 364), (summary.FirstExpiry!.Certificate, summary.FirstExpiry.Member, summary.FirstExpiry.Days));
         Assert.Empty(summary.Findings);
     }
@@ -79,33 +79,13 @@ public sealed class ReportBuilderTests
     }
 
     [Fact]
-    public void Pending_changes_are_a_warning_and_a_plan_without_outcomes()
+    public void Pending_changes_are_a_warning_and_a_plan_without_diffs()
     {
         ClusterReport report = SampleReport.Of(
             SampleReport.Topology, material: m => m with { Pending = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0), SampleReport.Step(2, 1)) });
 
-        Assert.Equal((null, 2), (report.Summary.Changes, report.Summary.PendingChanges));
-        Assert.Null(report.Run);
-        Assert.All(report.Plan!.Steps, s => Assert.Null(s.Outcome));
-        Wording.Approve(Assert.Single(report.Summary.Findings).Text);
-    }
-
-    [Fact]
-    public void The_plan_of_a_run_has_the_outcome_and_time_of_each_step()
-    {
-        EtcdPlan plan = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0, EtcdComponent.Kubelet), SampleReport.Step(2, 0), SampleReport.Step(3, 1), SampleReport.Step(4, 2));
-        EtcdRun run = SampleReport.Run(
-            plan, EtcdRunOutcome.Partial, EtcdPlanStepOutcome.Done, EtcdPlanStepOutcome.AlreadyDone, EtcdPlanStepOutcome.Failed, EtcdPlanStepOutcome.Skipped);
-
-        ClusterReport report = SampleReport.Of(SampleReport.Topology, material: m => m with { Run = run, Pending = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 1)) });
-
-        Assert.Equal((1, 1, 1), (report.Summary.Changes, report.Summary.Restarts, report.Summary.PendingChanges));
-        Assert.Equal(["Done", "AlreadyDone", "Failed", "Skipped"], report.Plan!.Steps.Select(s => s.Outcome));
-        Assert.Equal([1.2345, 1.2345, 1.2345, null], report.Plan.Steps.Select(s => s.DurationSeconds));
-        Assert.Equal("the disk is full", report.Plan.Steps[2].Error);
-        Assert.Equal((new string('7', 64), new string('8', 64)), (report.Plan.Steps[1].Before!.Sha256, report.Plan.Steps[1].After.Sha256));
-        Assert.Equal(("Partial", "infra1: the disk is full", 40d), (report.Run!.Outcome, report.Run.Reason, report.Run.DurationSeconds!.Value));
-        Wording.Approve(report.Summary.Findings.Where(f => f.Severity == ReportSeverity.Problem).Select(f => f.Text));
+        Assert.Equal(2, report.Summary.PendingChanges);
         Assert.DoesNotContain("hunter2", ReportJson.Write(report) + ReportHtml.Write(report), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(report.Summary.Findings).Text);
     }
 }

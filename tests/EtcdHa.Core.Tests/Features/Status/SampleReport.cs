@@ -99,36 +99,6 @@ internal static class SampleReport
         Reason = "content differs",
     };
 
-    /// <summary>A run of a plan: each step as told.</summary>
-    public static EtcdRun Run(EtcdPlan plan, EtcdRunOutcome outcome, params EtcdPlanStepOutcome[] outcomes) => new()
-    {
-        RunId = "0123456789abcdef0123456789abcdef",
-        Topology = plan.Topology,
-        StagingPath = plan.StagingPath,
-        Plan = plan,
-        StartedAt = Now.AddMinutes(-1),
-        EndedAt = Now.AddSeconds(-20),
-        Outcome = outcome,
-        Reason = outcome == EtcdRunOutcome.Completed ? "" : "infra1: the disk is full",
-        Operator = "ada@ws1",
-        ModuleVersion = "1.2.3",
-        Steps =
-        [
-            .. plan.Steps.Zip(outcomes, (step, result) => new EtcdPlanStepResult
-            {
-                RunId = "0123456789abcdef0123456789abcdef",
-                Topology = plan.Topology,
-                StagingPath = plan.StagingPath,
-                Step = step,
-                Outcome = result,
-                StartedAt = result == EtcdPlanStepOutcome.Skipped ? null : Now.AddSeconds(-50),
-                Duration = TimeSpan.FromMilliseconds(1234.5),
-                Sha256 = new string('8', 64),
-                Error = result == EtcdPlanStepOutcome.Failed ? "the disk is full" : "",
-            }),
-        ],
-    };
-
     public static EtcdEndpointHealth Health(EtcdTopology topology, EtcdMember member, int index) => new()
     {
         Endpoint = $"https://{member.Address}:2379",

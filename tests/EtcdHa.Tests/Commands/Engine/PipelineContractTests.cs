@@ -108,20 +108,11 @@ public sealed class PipelineContractTests : CommandTest
         Assert.All(work, w => Assert.Equal(Folder["elsewhere"], w.StagingPath));
     }
 
-    [Theory]
-    [InlineData(nameof(EtcdPlan))]
-    [InlineData(nameof(EtcdRun))]
-    [InlineData(nameof(EtcdPlanStepResult))]
-    public void What_is_about_a_whole_cluster_binds_the_topology_and_means_all_members(string type)
+    [Fact]
+    public void A_plan_binds_the_topology_and_means_all_members()
     {
         var plan = new EtcdPlan { Topology = _topology, StagingPath = Folder["elsewhere"], CreatedAt = default, Hosts = [], Steps = [], KeepsQuorum = true };
-        var step = new EtcdPlanStep { Number = 1, Component = default, Action = "a", Target = "/t", Change = default, After = new(), Reason = "r", Member = _topology.Members[1] };
-        Session.Runspace.SessionStateProxy.SetVariable("result", type switch
-        {
-            nameof(EtcdPlan) => plan,
-            nameof(EtcdRun) => new EtcdRun { RunId = "1", Topology = _topology, StagingPath = Folder["elsewhere"], Plan = plan, StartedAt = default },
-            _ => (object)new EtcdPlanStepResult { RunId = "1", Topology = _topology, StagingPath = Folder["elsewhere"], Step = step, Outcome = default },
-        });
+        Session.Runspace.SessionStateProxy.SetVariable("result", plan);
         MemberWork[] work = All<MemberWork>("$result | Test-MemberWork");
         Assert.Equal(_topology.Members, work.Select(w => w.Member));
         Assert.All(work, w => Assert.Equal(Folder["elsewhere"], w.StagingPath));

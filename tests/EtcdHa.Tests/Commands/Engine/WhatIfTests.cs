@@ -21,7 +21,6 @@ public sealed class WhatIfTests : CommandTest
         { "$topology | Export-EtcdReport -Path ./report.html -Format Both", "report.json", "Write the report" },
         { "@() | Export-EtcdStatus -Format Json -Path ./status.json", "status.json", "Write the status" },
         { "$topology | New-EtcdStaticPodManifest", "infra1", "Write etcd.yaml" },
-        { "$plan | Export-EtcdPlan ./plan.json", "plan.json", "Write the plan" },
         { "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml", "kubeadm-config.yaml", "Write etcd.external" },
         { "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key", "etcd-staging", "Import the certificate authority" },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
@@ -50,7 +49,6 @@ public sealed class WhatIfTests : CommandTest
     public void A_local_step_says_what_it_would_do_and_writes_nothing(string step, string target, string effect)
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other; (New-Item -ItemType Directory ./other/.old.cluster.part).LastWriteTime = '2020-01-01'");
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan(One<EtcdTopology>("$topology")));
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run(step + " -WhatIf").Output);
         string line = Session.Host.Lines.First(l => l.Contains(target, StringComparison.Ordinal));
@@ -77,7 +75,7 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
     {
-        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Invoke-EtcdPlan", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
+        string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
         string[] asking = All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
         Assert.Equal(
@@ -113,16 +111,6 @@ public sealed class WhatIfTests : CommandTest
         Assert.StartsWith("infra0", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Contains("infra1, infra2: ", Assert.Single(Session.Host.Lines), StringComparison.Ordinal);
     }
-
-    private EtcdPlan Plan(EtcdTopology topology) => new()
-    {
-        Topology = topology,
-        StagingPath = Folder["etcd-staging"],
-        CreatedAt = DateTimeOffset.UnixEpoch,
-        Hosts = [new EtcdPlanHost { Member = topology.Members[0], HostName = "ubuntu@10.0.0.6", StateSha256 = "", IsEtcdRunning = false }],
-        KeepsQuorum = true,
-        Steps = [new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Member = topology.Members[0], Action = "Write file", Target = "etcd.yaml", Change = EtcdChange.Created, After = new EtcdPlanState(), Reason = "absent" }],
-    };
 
     private int CountQuestions(string script)
     {

@@ -17,48 +17,6 @@ public sealed class PlanCommandTests : CommandTest
     // Loopback ports nobody listens on: refused at once.
     private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256;";
 
-    [Fact]
-    public void A_plan_is_exported_and_imported_and_exported_again_with_the_same_bytes()
-    {
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
-        FileInfo file = One<FileInfo>("$plan | Export-EtcdPlan ./plan.json -PassThru");
-        byte[] bytes = File.ReadAllBytes(file.FullName);
-
-        EtcdPlan read = One<EtcdPlan>("Import-EtcdPlan ./*.json");
-        Run("Import-EtcdPlan -LiteralPath ./plan.json | Export-EtcdPlan ./plan.json");
-
-        Assert.Equal(Plan().Summary, read.Summary);
-        Assert.Equal(bytes, File.ReadAllBytes(file.FullName));
-        Assert.False(bytes.AsSpan().StartsWith("\uFEFF"u8));
-    }
-
-    [Fact]
-    public void Another_plan_is_not_replaced_without_Force()
-    {
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
-        Session.Runspace.SessionStateProxy.SetVariable("other", Plan() with { StagingPath = Path.GetFullPath("/elsewhere") });
-        Run("$plan | Export-EtcdPlan ./plan.json");
-
-        ErrorRecord error = Refusal("$other | Export-EtcdPlan ./plan.json", "PlanFileAlreadyExists", "ExportEtcdPlan");
-
-        Assert.Contains("plan.json", error.ErrorDetails.Message, StringComparison.Ordinal);
-        Run("$other | Export-EtcdPlan ./plan.json -Force");
-        Assert.Equal(Path.GetFullPath("/elsewhere"), One<EtcdPlan>("Import-EtcdPlan ./plan.json").StagingPath);
-    }
-
-    [Theory]
-    [InlineData("", "PlanFileInvalid")]
-    [InlineData("{}", "PlanFileInvalid")]
-    [InlineData("kind: EtcdTopology\n", "PlanFileInvalid")]
-    public void A_file_that_is_no_plan_is_refused_by_name(string content, string errorId)
-    {
-        File.WriteAllText(Folder["plan.json"], content);
-        Assert.Contains("plan.json", Refusal("Import-EtcdPlan ./plan.json", errorId, "ImportEtcdPlan").ErrorDetails.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_file_that_is_not_there_is_an_error_of_its_own() => Refusal("Import-EtcdPlan ./nowhere.json", "PathNotFound", "ImportEtcdPlan");
-
     [Theory]
     [InlineData("$topology | Get-EtcdPlan")]
     [InlineData("$topology | Install-EtcdCluster -Confirm:$false")]
@@ -89,28 +47,6 @@ public sealed class PlanCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_plan_of_hosts_that_cannot_be_reached_any_more_is_not_run()
-    {
-        Run(Unreachable);
-        Run("$made = $topology | New-EtcdKubeadmConfig -StagingPath staging | New-EtcdCertificateAuthority | New-EtcdCertificateSet");
-        EtcdTopology topology = One<EtcdTopology>("$made[0].Topology");
-        string[] before = [.. Folder.Tree()];
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan() with
-        {
-            Topology = topology,
-            StagingPath = Folder["staging"],
-            Hosts = [.. topology.Members.Select(m => new EtcdPlanHost { Member = m, HostName = "h", StateSha256 = "", IsEtcdRunning = false })],
-            Steps = [Plan().Steps[1] with { Number = 1, Member = topology.Members[1], HostName = "h" }],
-        });
-
-        ScriptResult result = Session.Invoke("$plan | Invoke-EtcdPlan");
-
-        Assert.Equal(["infra0", "infra1", "infra2"], FailedMembers(result));
-        Assert.Equal(EtcdRunOutcome.Refused, Assert.IsAssignableFrom<EtcdHaException>(Assert.Single(result.Errors).Exception).Operation!.Outcome);
-        Assert.Equal(before, Folder.Tree());
-    }
-
-    [Fact]
     public void A_plan_is_shown_as_it_is_without_a_connection()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
@@ -120,17 +56,6 @@ public sealed class PlanCommandTests : CommandTest
         Wording.Approve(shown.ReplaceLineEndings("\n"));
         Assert.Contains(Plan().Summary, shown, StringComparison.Ordinal);
         Assert.Empty(Folder.Tree());
-    }
-
-    [Fact]
-    public void A_plan_that_loses_the_quorum_is_refused_without_its_own_switch()
-    {
-        // The cluster guard tries to reach the hosts first.
-        EtcdMember[] refusing = [.. Wanted.Members.Select((member, i) => member with { SshTarget = new($"127.0.0.1:{i + 1}") })];
-        Session.Runspace.SessionStateProxy.SetVariable("plan", Plan() with { Topology = Wanted with { Members = refusing }, KeepsQuorum = false });
-        ErrorRecord error = Refusal("$plan | Invoke-EtcdPlan", "PlanBreaksQuorum", "InvokeEtcdPlan");
-        Assert.Contains("QUORUM IS LOST", error.ErrorDetails.Message, StringComparison.Ordinal);
-        Assert.Contains("-AllowQuorumLoss", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -165,7 +90,7 @@ public sealed class PlanCommandTests : CommandTest
         StagingPath = Path.GetFullPath("/staging"),
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,
-        Hosts = [new EtcdPlanHost { Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", StateSha256 = "00", IsEtcdRunning = true }],
+        Hosts = [new EtcdPlanHost { Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", IsEtcdRunning = true }],
         Steps =
         [
             new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Action = "Write the topology", Target = "/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },

@@ -138,8 +138,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(EtcdClusterState.Degraded, Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging").Single().State);
         Assert.Equal([Hosts[0].Name, Hosts[1].Name], Run<EtcdDifference>(Compare).Select(d => d.Member.Name).Distinct());
 
-        EtcdRun run = Run<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Single();
-        Assert.DoesNotContain(run.Plan.Steps, step => step.IsDisruptive);
+        EtcdOperation run = Run<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Single();
+        Assert.DoesNotContain(run.Phases, phase => phase.Id == "update-members");
         Assert.Empty(Run<EtcdDifference>(Compare));
         EtcdBackupSchedule again = Schedule("Register");
         Assert.Equal((EtcdBackupScheduleState.Ok, TimeSpan.FromHours(12)), (again.State, again.Interval));

@@ -14,7 +14,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         Faults.Unplugged,
         Cluster.Topology.GivingUpOn(Hosts[2]),
         "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeout 2",
-        "$changed | Get-EtcdPlan | Invoke-EtcdPlan -Confirm:$false -HealthTimeout 2",
+        "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
         "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
 
     [LabFact]

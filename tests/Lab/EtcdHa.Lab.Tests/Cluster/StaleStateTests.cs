@@ -29,7 +29,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         RequireRenewalKept(stale, colleague);
 
         colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"");
-        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "PlanOutdated" });
+        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, []);
         stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
         stale.RequireNoDrift();
     }
@@ -49,7 +49,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         Hosts[0].Root("mv /etc/kubernetes/pki/etcd/ca.key /var/tmp/");
         Assert.Equal(Stale, stale.ErrorOf("T | Install-EtcdCluster"));
         stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
-        Assert.Equal(EtcdRunOutcome.Unchanged, stale.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+        Assert.Equal(EtcdRunOutcome.Unchanged, stale.Succeed("T | Install-EtcdCluster").As<EtcdOperation>().Single().Outcome);
         Hosts[0].Root("mv /var/tmp/ca.key /etc/kubernetes/pki/etcd/");
 
         // The stale topology sees one stopped member with data and two empty hosts. The member that it does not know has data, too.
@@ -94,7 +94,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         using (OperatorFolder refreshed = stale.Copy("-refreshed"))
         {
             refreshed.RefreshAsAdvisedBy("T | Install-EtcdCluster");
-            Assert.Equal(EtcdRunOutcome.Unchanged, refreshed.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+            Assert.Equal(EtcdRunOutcome.Unchanged, refreshed.Succeed("T | Install-EtcdCluster").As<EtcdOperation>().Single().Outcome);
         }
     }
 }

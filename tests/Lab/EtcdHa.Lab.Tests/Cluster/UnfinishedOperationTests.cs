@@ -54,7 +54,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, "infra1", Hosts, "RestoreUnfinished", new()
         {
             ["Install-EtcdImage"] = "",
-            ["Invoke-EtcdPlan"] = "RestoreUnfinished|StagingTokenMismatch|PlanOutdated",
             ["Restore-EtcdCluster"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Uninstall-EtcdCluster"] = "-WhatIf",
@@ -90,7 +89,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, held.Name, Hosts, Unfinished, new(Unaffected)
         {
             ["Copy-EtcdClientFiles"] = "",
-            ["Invoke-EtcdPlan"] = "PlanOutdated",
             ["Update-EtcdCluster -Undo"] = "-WhatIf",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
             ["Update-EtcdCertificate"] = "-WhatIf",
@@ -98,7 +96,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         });
         folder.Succeed("T | Update-EtcdCluster -Undo");
         folder.RequireNoDrift();
-        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdOperation>().Single().Outcome);
     }
 
     [LabFact]
@@ -137,6 +135,6 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
             ["Update-EtcdExternalConfig"] = "ControlPlaneNotListed",
         });
         Assert.Equal(Unfinished, folder.ErrorOf(add));
-        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdRun>().Single().Outcome);
+        Assert.Equal(EtcdRunOutcome.Unchanged, folder.Succeed("T | Install-EtcdCluster").As<EtcdOperation>().Single().Outcome);
     }
 }

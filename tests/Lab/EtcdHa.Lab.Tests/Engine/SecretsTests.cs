@@ -48,7 +48,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         Assert.All(hosts, host => Secrets.RequireAbsent(host.Name, host.Root(
             "cat /var/lib/etcdha/runs/*; journalctl --no-pager -q -o cat; cat /run/etcdha/* /var/log/auth.log /var/log/sudo* 2>/dev/null || :; ls -laR /tmp /var/tmp 2>/dev/null || :"), secrets));
         string[] files = [.. Directory.EnumerateFiles(work, "*", SearchOption.AllDirectories).Where(f => !f.EndsWith("key", StringComparison.Ordinal))];
-        Assert.All(["plan.json", "report.json", "report.html"], name => Assert.Contains(Path.Combine(work, name), files));
+        Assert.All(["report.json", "report.html"], name => Assert.Contains(Path.Combine(work, name), files));
         Assert.All(files, file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
     }
 
@@ -102,9 +102,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         Say("""
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
-            $plan | Export-EtcdPlan "$work/plan.json" -PassThru @say
-            $run = Import-EtcdPlan "$work/plan.json" @say | Invoke-EtcdPlan -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
-            $run; $run.Details.Steps
+            $run = $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
+            $run; $run.Phases; $run.Details
             $run | Export-EtcdReport -Path "$work/report" -Format Both -StagingPath $staging -NoSchema -PassThru @with
             $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false @with
             $byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $login -SudoPassword $sudo @say

@@ -45,9 +45,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Update-EtcdCertificate"] = "$topology | Update-EtcdCertificate -StagingPath $staging -WhatIf",
         ["Update-EtcdCertificateAuthority"] = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -WhatIf",
         ["Update-EtcdCluster"] = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -WhatIf",
-        ["Export-EtcdPlan"] = "$plan | Export-EtcdPlan \"$work/plan.json\" -WhatIf",
         ["Install-EtcdCluster"] = "$changed | Install-EtcdCluster -StagingPath $staging -Confirm:$false -WhatIf",
-        ["Invoke-EtcdPlan"] = "$plan | Invoke-EtcdPlan -WhatIf",
         ["Install-EtcdStaticPod"] = "$changed | Install-EtcdStaticPod -StagingPath $staging -WhatIf",
     };
 
@@ -96,7 +94,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         }
 
         // Where nothing is to be done there is nothing to ask about: then, too, neither lock nor journal nor file is written.
-        Run("$topology | Get-EtcdPlan -StagingPath $staging | Invoke-EtcdPlan -WhatIf; $topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors();
+        Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors();
 
         Assert.Equal(here, Here());
         Assert.Equal(there, Hosts.Select(There));

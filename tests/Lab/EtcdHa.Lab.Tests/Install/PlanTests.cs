@@ -13,14 +13,14 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void A_plan_writes_nothing_is_saved_and_run_and_nothing_is_left_to_plan_to_run_or_to_compare()
+    public void A_plan_writes_nothing_and_after_the_installation_nothing_is_left_to_plan_or_to_compare()
     {
         IReadOnlyList<LabHost> hosts = Begin();
         string[] before = Fingerprints(hosts);
 
-        EtcdPlan plan = One<EtcdPlan>("$plan = $topology | Get-EtcdPlan -StagingPath $staging; $plan | Export-EtcdPlan $file; $plan");
+        EtcdPlan plan = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging");
         int said = _session.HostLines.Count;
-        Assert.Empty(_session.Run("Import-EtcdPlan $file | Invoke-EtcdPlan -WhatIf; $topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors().Output);
+        Assert.Empty(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors().Output);
 
         string shown = string.Join('\n', _session.HostLines.Skip(said));
         Assert.All(plan.Steps, s => Assert.Contains(s.Target, shown, StringComparison.Ordinal));
@@ -28,22 +28,19 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
         Assert.All(plan.Hosts, h => Assert.False(h.IsEtcdRunning));
 
-        EtcdRun run = One<EtcdRun>("Import-EtcdPlan $file | Invoke-EtcdPlan");
-        Assert.Equal((EtcdRunOutcome.Completed, plan.Steps.Count), (run.Outcome, run.Steps.Count));
-        Assert.All(run.Steps, r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
+        EtcdOperation run = One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false");
+        Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
         RequireHealthy();
         output.WriteLine($"The plan's {plan.Steps.Count} steps took {run.Duration.TotalSeconds:f1} s.");
 
         string[] there = Fingerprints(hosts);
         string[] processes = [.. hosts.Select(h => h.Processes())];
-        EtcdRun second = One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false");
-        Assert.Equal((EtcdRunOutcome.Unchanged, 0), (second.Outcome, second.Steps.Count));
-        Assert.All(second.Files, f => Assert.True(f.Passed, $"{f.Path}: {string.Join("; ", f.Findings)}"));
-        Assert.All(second.Health, h => Assert.True(h.Healthy, h.Error));
+        EtcdOperation second = One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false");
+        Assert.Equal(EtcdRunOutcome.Unchanged, second.Outcome);
+        Assert.All(second.Details.Cast<EtcdEndpointHealth>(), h => Assert.True(h.Healthy, h.Error));
         Assert.Empty(One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Steps);
         Assert.Empty(_session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.True(One<bool>("$topology | Compare-EtcdCluster -StagingPath $staging -Quiet"));
-        Assert.All(_session.Run("Import-EtcdPlan $file | Invoke-EtcdPlan").RequireNoErrors().As<EtcdRun>().Single().Steps, r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
         Assert.Equal(there, Fingerprints(hosts));
         Assert.Equal(processes, hosts.Select(h => h.Processes()));
     }
@@ -52,7 +49,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     public void A_changed_flag_restarts_one_member_at_a_time_and_never_are_two_down()
     {
         IReadOnlyList<LabHost> hosts = Begin();
-        Assert.Equal(EtcdRunOutcome.Completed, One<EtcdRun>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
+        Assert.Equal(EtcdRunOutcome.Completed, One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
         EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
         _session.Set("changed", changed);
         Assert.Contains(
@@ -71,13 +68,17 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         var down = new ConcurrentBag<int>();
         using var stop = new CancellationTokenSource();
         Task watching = Task.Run(() => Watch(changed, staging, down, stop.Token), TestContext.Current.CancellationToken);
-        EtcdRun run = One<EtcdRun>("$plan | Invoke-EtcdPlan", TimeSpan.FromMinutes(5));
+        EtcdOperation run = One<EtcdOperation>(
+            """
+            $changed | Install-EtcdCluster -StagingPath $staging -Confirm:$false -Verbose 4>&1 | Tee-Object -Variable said |
+                Where-Object { $_ -is [EtcdHa.EtcdOperation] }
+            """,
+            TimeSpan.FromMinutes(5));
         stop.Cancel();
         watching.GetAwaiter().GetResult();
 
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        EtcdPlanStepResult[] restarts = [.. run.Steps.Where(r => r.Step.RestartsEtcd).OrderBy(r => r.StartedAt)];
-        Assert.Equal(leader.Member!.Name, restarts[^1].Step.Member!.Name);
+        Assert.Contains($" {leader.Member}: ", One<string>("\"$(@($said -like 'Step * is starting: */etcd.yaml')[-1])\""), StringComparison.Ordinal);
         Assert.All(hosts.Zip(before), h => Assert.NotEqual(h.Second, h.First.Processes()));
         Assert.Contains(1, down);
         Assert.True(down.Max() <= 1, $"{down.Max()} members were down at once.");
@@ -85,33 +86,16 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.Empty(_session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    [LabFact]
-    public void What_changed_since_the_plan_was_made_is_refused_by_name_and_nothing_is_touched()
-    {
-        IReadOnlyList<LabHost> hosts = Begin();
-        One<EtcdPlan>("$plan = $topology | Get-EtcdPlan -StagingPath $staging; $plan");
-        hosts[1].Root("mkdir -p /etc/kubernetes/manifests && echo 'kind: Pod' > /etc/kubernetes/manifests/etcd.yaml");
-        string[] before = Fingerprints(hosts);
-
-        ScriptResult result = _session.Run("$plan | Invoke-EtcdPlan");
-
-        Assert.StartsWith("PlanOutdated,", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Matches(@"infra1 \(ubuntu@10\.0\.0\.7\): /etc/kubernetes/manifests/etcd\.yaml .*absent.* root:root", result.Errors[0].ToString());
-        Assert.Equal(before, Fingerprints(hosts));
-        Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
-    }
-
     // Fault 2: a host that goes down midway.
     [LabFact]
-    public void A_host_that_is_cut_midway_leaves_a_partial_run_with_a_quorum_and_the_same_plan_goes_on_there()
+    public void A_host_that_is_cut_midway_leaves_a_partial_run_with_a_quorum_and_the_next_run_finishes_it()
     {
         Begin();
-        One<EtcdPlan>("$plan = $topology | Get-EtcdPlan -StagingPath $staging; $plan");
         _session.Set("lab", Environment.GetEnvironmentVariable("ETCDHA_LAB_COMMAND"));
 
         ScriptResult cut = _session.Run(
             """
-            $plan | Invoke-EtcdPlan -Verbose 4>&1 | ForEach-Object {
+            $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -Verbose 4>&1 | ForEach-Object {
                 if ($_ -is [EtcdHa.EtcdOperation]) { $_ }
                 elseif ("$_" -like '*is starting: infra2: Restarted kubelet.service') { $null = & $lab cut infra2 2>&1 }
             }
@@ -119,11 +103,9 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
             TimeSpan.FromMinutes(6));
         try
         {
-            EtcdPlanStepResult[] rows = [.. cut.As<EtcdRun>().Single().Steps];
             Assert.NotEmpty(cut.Errors);
             Assert.All(cut.Errors, e => Assert.Contains("infra2", e.ToString(), StringComparison.Ordinal));
-            Assert.All(rows.Where(r => r.Step.Member?.Name != "infra2"), r => Assert.Equal(EtcdPlanStepOutcome.Done, r.Outcome));
-            Assert.Contains(rows, r => r.Step.Member?.Name == "infra2" && r.Outcome is EtcdPlanStepOutcome.Failed or EtcdPlanStepOutcome.Skipped);
+            Assert.Equal(EtcdRunOutcome.Partial, cut.As<EtcdOperation>().Single().Outcome);
             Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Member infra0, infra1 -Wait -Quiet"));
         }
         finally
@@ -131,10 +113,9 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
             LabEnvironment.Lab("on", "infra2");
         }
 
-        EtcdRun again = One<EtcdRun>("$plan | Invoke-EtcdPlan", TimeSpan.FromMinutes(4));
+        EtcdOperation again = One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", TimeSpan.FromMinutes(4));
 
         Assert.Equal(EtcdRunOutcome.Completed, again.Outcome);
-        Assert.All(again.Steps.Where(r => r.Step.Member?.Name != "infra2"), r => Assert.Equal(EtcdPlanStepOutcome.AlreadyDone, r.Outcome));
         RequireHealthy();
     }
 
@@ -144,7 +125,6 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         _session.Set("hosts", hosts);
         _session.Set("staging", staging);
-        _session.Set("file", staging + "-plan.json");
         _session.Set("key", LabEnvironment.Key);
         _session.Set("knownHosts", LabEnvironment.KnownHosts);
         _session.Run($$"""

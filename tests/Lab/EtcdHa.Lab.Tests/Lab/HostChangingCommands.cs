@@ -10,11 +10,10 @@ internal static class HostChangingCommands
     /// <summary>Cmdlets that refuse every cluster that EtcdHa manages. MigrationTests covers them.</summary>
     private static readonly string[] ReadOnlyClustersOnly = ["Move-EtcdCluster"];
 
-    // $member is the member that the situation is about. The lab's last host is spare. ./plan.json and ./snapshot.db come from Prepare.
+    // $member is the member that the situation is about. The lab's last host is spare. ./snapshot.db comes from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
     {
         // First, because a row that records something in the topology makes the saved plan obsolete.
-        ["Invoke-EtcdPlan"] = "Import-EtcdPlan ./plan.json | Invoke-EtcdPlan",
         ["Add-EtcdMember"] = "T | Add-EtcdMember infra4=10.0.0.10",
         ["Clear-EtcdAlarm"] = "T | Clear-EtcdAlarm",
         ["Copy-EtcdClientFiles"] = "T | Copy-EtcdClientFiles ubuntu@10.0.0.10",
@@ -58,11 +57,8 @@ internal static class HostChangingCommands
             """).RequireNoErrors().As<string>().Except(WorkstationOnly).Except(ReadOnlyClustersOnly).Order();
     }
 
-    /// <summary>Saves the plan and the snapshot that some rows need, while the cluster is healthy.</summary>
+    /// <summary>Saves the snapshot that some rows need, while the cluster is healthy.</summary>
     public static void Prepare(OperatorFolder folder) => folder.Succeed("""
-        $changed = T
-        $changed.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('quota-backend-bytes=4294967296')
-        $changed | Get-EtcdPlan | Export-EtcdPlan ./plan.json -Force
         T | Backup-EtcdCluster ./backups | Out-Null
         Copy-Item (Get-ChildItem ./backups -Recurse -Filter *.db)[-1] ./snapshot.db
         """);

@@ -78,8 +78,8 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         // Nothing is left to do, and nobody would restart.
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-        EtcdRun run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors().As<EtcdRun>().Single();
-        Assert.DoesNotContain(run.Plan.Steps, step => step.RestartsEtcd);
+        EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors().As<EtcdOperation>().Single();
+        Assert.DoesNotContain(run.Phases, phase => phase.Id == "update-members");
     }
 
     [LabFact]

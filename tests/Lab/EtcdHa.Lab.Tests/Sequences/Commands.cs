@@ -19,7 +19,6 @@ internal static class Commands
     [
         new("install", 3, 5, c => "T | Install-EtcdCluster" + c.MemberOption, TargetsRun),
         new("change-flag", 2, 5, c => $"{SetFlag(c)}; T | Install-EtcdCluster{c.MemberOption}", HasFlag),
-        new("plan", 1, 5, c => $"{SetFlag(c)}; T | Get-EtcdPlan{c.MemberOption} | Invoke-EtcdPlan", HasFlag),
         new("disable-bootstrap", 1, 5, c => "T | Install-EtcdCluster -DisableBootstrap" + c.MemberOption,
             (c, after) => c.AllTargets(after, host => host.Manifest.Contains("state=existing", StringComparison.Ordinal))),
         new("image", 1, 1, c => "T | Install-EtcdImage" + c.MemberOption, NothingToObserve),

@@ -69,9 +69,9 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         // All at once the same: refused, then done, its own check of the hosts included.
         Assert.StartsWith(
             "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        EtcdRun run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdRun>());
+        EtcdOperation run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdOperation>());
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        Assert.Equal("infra1", Assert.Single(run.Steps, s => s.Step.Change == EtcdChange.MovedAside).Step.Member!.Name);
+        Assert.Equal(["infra1"], hosts.Where(host => host.Root("ls -d /var/lib/etcd.*/member 2>/dev/null || :").Length > 0).Select(host => host.Name));
         Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 120").RequireNoErrors().As<bool>());
         Assert.Equal("1", hosts[1].Root("ls -d /var/lib/etcd.*/member | wc -l"));
     }
@@ -91,7 +91,6 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         ErrorRecord error = Assert.Single(installed.Errors);
         Assert.StartsWith("ClusterUnhealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2: .* \(.*: .*database", error.ToString());
-        Assert.Contains("database", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
 
         // As the help says: the data back, and it is whole again.
         hosts[2].Root("""

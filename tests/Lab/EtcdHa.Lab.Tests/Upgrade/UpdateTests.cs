@@ -25,7 +25,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Ask("--user root:secret auth disable");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
-        EtcdRun half = Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast").Single();
+        EtcdOperation half = Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast").Single();
         Assert.Equal(EtcdRunOutcome.Completed, half.Outcome);
         Assert.Equal(["3.4.23", "3.5.16", "3.5.16"], Versions(session));
 
@@ -122,7 +122,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
         ScriptResult paused = session.Run(Command, Patience);
         Assert.Equal(["ManifestRolledBack", "UpgradePaused"], paused.ErrorIds);
-        Assert.Equal(EtcdRunOutcome.Partial, paused.As<EtcdRun>().Single().Outcome);
+        Assert.Equal(EtcdRunOutcome.Failed, paused.As<EtcdOperation>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
 
         Assert.Empty(session.Run("$topology | Update-EtcdCluster -Undo -StagingPath $staging -WhatIf").RequireNoErrors().Output);
@@ -186,10 +186,10 @@ public sealed class UpdateTests(OwnClusters clusters)
         => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
     // The last run's topology is gone on with.
-    private static IReadOnlyList<EtcdRun> Update(LabSession session, string command)
+    private static IReadOnlyList<EtcdOperation> Update(LabSession session, string command)
     {
         ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", Patience);
-        return [.. result.RequireNoErrors().As<EtcdRun>()];
+        return [.. result.RequireNoErrors().As<EtcdOperation>()];
     }
 
     private LabSession Begin(IReadOnlyList<LabHost> hosts, string parameters, out string staging)

@@ -39,14 +39,6 @@ internal static class SummarySection
 
     private static Markup Changes(ReportSummary summary)
     {
-        if (summary.Changes is { } changes)
-        {
-            string restarts = summary.Restarts is { } r and > 0 ? Plural.Of(r, "unit") + " restarted" : "nothing was restarted";
-            string pending = summary.PendingChanges is { } left and > 0 ? $", {left} pending" : "";
-            Tone tone = pending.Length > 0 ? Tone.Doubtful : Tone.Good;
-            return Tile(tone, "Changed by the run", Plural.Of(changes, "change"), restarts + pending);
-        }
-
         return summary.PendingChanges switch
         {
             null => Tile(Tone.Plain, "Pending changes", "Unknown", summary.PendingProblem ?? ""),

@@ -70,7 +70,7 @@ internal sealed class Fleet(
         foreach (int index in Enumerable.Range(0, clusters.Count).Where(index => skipped[index]))
         {
             _incomplete++;
-            var error = new EtcdClusterException(EtcdError.ClusterSkipped, names[index], failed) { Subject = clusters[index].Target };
+            var error = new EtcdClusterException(EtcdError.ClusterSkipped, names[index], failed) { Subject = clusters[index].Topology };
             output.WriteError(ErrorRecords.From(error, null));
         }
 
@@ -95,7 +95,7 @@ internal sealed class Fleet(
                 // The user did not cancel the command, so a cancellation comes from an internal timeout.
                 Interlocked.Increment(ref _incomplete);
                 Exception error = e is OperationCanceledException ? new TimeoutException(e.Message, e) : e;
-                own.WriteError(ErrorRecords.From(error, clusters[index].Target));
+                own.WriteError(ErrorRecords.From(error, clusters[index].Topology));
             }
             finally
             {

@@ -12,9 +12,8 @@ using EtcdHa.Core.Tests.Host;
 namespace EtcdHa.Core.Tests.Features.Install;
 
 [Integration]
-public sealed class ClusterInstallerTests
+public sealed class InstallerTests
 {
-    private readonly List<EtcdHaException> _errors = [];
     private readonly List<string> _warnings = [];
 
     [Fact]
@@ -57,9 +56,7 @@ public sealed class ClusterInstallerTests
         cluster.Host.WriteWal(cluster.Topology, cluster.Member);
         var health = new FakeHealth { Hash = (member, _) => new(member.Name == "infra0" ? 1u : 2u, 0, 1) };
 
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => InstallAsync(cluster, health));
-
-        Assert.Equal("DataInconsistent", error.ErrorId);
+        Assert.Equal(["DataInconsistent"], (await InstallAsync(cluster, health)).ErrorIds());
     }
 
     [Fact]
@@ -69,20 +66,20 @@ public sealed class ClusterInstallerTests
         cluster.Host.Write("/run/etcd.log", """2999-01-01T00:00:00Z stderr F {"level":"panic","msg":"invalid database"}""");
         cluster.Host.Install("find", "case $* in */var/log/pods*) echo /run/etcd.log ;; *) exec /usr/bin/find \"$@\" ;; esac");
 
-        EtcdRun run = await InstallAsync(cluster, new FakeHealth { IsHealthy = (_, _) => false });
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth { IsHealthy = (_, _) => false });
 
-        Assert.Equal((EtcdRunOutcome.Partial, "ClusterUnhealthy"), (run.Outcome, Assert.Single(_errors).ErrorId));
-        Assert.All([run.Reason, _errors[0].Message], text => Assert.Contains("invalid database", text, StringComparison.Ordinal));
+        Assert.Equal((EtcdRunOutcome.Failed, "ClusterUnhealthy"), (run.Outcome, Assert.Single(run.Errors).ErrorId));
+        Wording.Mentions(run.Errors[0].Message, "invalid database");
     }
 
     [Theory]
     [InlineData("NOSPACE", EtcdRunOutcome.Completed)]
-    [InlineData("CORRUPT", EtcdRunOutcome.Partial)]
+    [InlineData("CORRUPT", EtcdRunOutcome.Failed)]
     public async Task A_full_database_does_not_fail_the_installation_that_raises_its_quota(string alarm, EtcdRunOutcome expected)
     {
         await using TestCluster cluster = await CreateAsync(1);
 
-        EtcdRun run = await InstallAsync(cluster, new FakeHealth { Says = row => row with { Healthy = false, Alarms = [alarm] } });
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth { Says = row => row with { Healthy = false, Alarms = [alarm] } });
 
         Assert.Equal(expected, run.Outcome);
         Assert.Equal(alarm == "NOSPACE", _warnings.Any(warning => warning.Contains("Clear-EtcdAlarm", StringComparison.Ordinal)));
@@ -94,10 +91,34 @@ public sealed class ClusterInstallerTests
         await using TestCluster cluster = await CreateAsync(1);
         cluster.Topology = cluster.Topology with { ImageTag = "3.5.16-0" };
 
-        EtcdRun run = await InstallAsync(cluster, new FakeHealth());
+        string plan = PlanText.Of(await cluster.PlanAsync());
+        await InstallAsync(cluster, new FakeHealth());
 
-        Wording.Mentions(PlanText.Of(run.Plan), "etcd-io/etcd#18799", "GHSA-6vch-q96h-7gc3");
+        Wording.Mentions(plan, "etcd-io/etcd#18799", "GHSA-6vch-q96h-7gc3");
         Assert.DoesNotContain(_warnings, warning => warning.Contains("etcd-io/etcd#", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_enclosing_procedure_has_the_phases_of_the_installation_in_its_result_and_its_journal()
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth());
+
+        string[] expected = ["before", "create-configs", "create-certificates", "configure-kubelet", "copy-files", "create-manifests", "update-members", "check-health", "after"];
+        Assert.Equal(expected, run.Phases.Select(phase => phase.Id));
+        Assert.Equal(expected, WorkstationJournal.Read(cluster.StagingPath)[0].Steps.Select(step => step.Action.Split(':')[0]));
+    }
+
+    [Fact]
+    public async Task An_enclosing_procedure_stops_after_the_health_check_if_a_host_has_failed()
+    {
+        await using TestCluster cluster = await CreateAsync(3);
+
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth(), _ => Task.Run(() => cluster["infra2"].Install("mv", "case $* in *server.key*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"")));
+
+        Assert.Equal((EtcdRunOutcome.Failed, EtcdPhaseOutcome.NotStarted), (run.Outcome, run.Phases[^1].Outcome));
+        Assert.True(File.Exists(cluster["infra1"][MemberSteps.ManifestPath]));
     }
 
     private static async Task<TestCluster> CreateAsync(int members)
@@ -107,15 +128,25 @@ public sealed class ClusterInstallerTests
         return cluster;
     }
 
-    private async Task<EtcdRun> InstallAsync(TestCluster cluster, FakeHealth health)
+    private async Task<EtcdOperation> InstallAsync(TestCluster cluster, FakeHealth health, PhaseAction? before = null)
     {
         await using ClusterHosts hosts = cluster.Connections();
-        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(1) };
-        ClusterContext context = cluster.Context(hosts, health) with { Run = TestHost.RunOf("20261126T104227Z-00000002"), Settings = settings };
-        context.BeginChanges();
-        EtcdRun? run = await InstallPhase.RunAsync(
-            context.With(context.Events with { Failed = error => _errors.Add((EtcdHaException)error), Warning = _warnings.Add }), cluster.Request(), new(), TestContext.Current.CancellationToken);
-        Assert.Empty(cluster.Failures);
-        return run!;
+        ClusterContext context = cluster.Context(hosts, health) with
+        {
+            Settings = new() { HealthTimeout = TimeSpan.FromMilliseconds(1) },
+            Events = new() { Warning = _warnings.Add },
+        };
+        return await context.RunAsync(run => new EnclosingProcedure(run, cluster.Request(), before ?? (_ => Task.CompletedTask)));
+    }
+
+    // Has the installation's phases between two of its own, as a restore does.
+    private sealed class EnclosingProcedure(ClusterContext context, PlanRequest request, PhaseAction before) : Procedure(context)
+    {
+        public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(new ProcedurePlan("Install",
+        [
+            new("before", "Prepare") { Pending = Change.OnCluster("prepare"), Apply = before },
+            .. new Installer(Context, () => request) { TopologyRecorded = topology => Topology = topology }.Phases,
+            new("after", "Finish") { Verify = _ => Task.CompletedTask },
+        ]));
     }
 }

@@ -6,64 +6,19 @@ using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>
-/// Installs etcd as part of a larger operation, such as a restore. The plan of the larger operation lists every change that the
-/// installation might make, because the exact changes are not known when that plan is created.
-/// </summary>
-internal static class InstallPhase
+/// <summary>The checks of the hosts that come before an installation.</summary>
+internal static class InstallPreflight
 {
-    /// <summary>
-    /// Returns plan entries for all changes that installing etcd may make on the hosts of the given members. See
-    /// <see cref="InstallProcedure.OnHosts"/>.
-    /// </summary>
-    /// <param name="effect">The text that describes the effect of writing the manifest, such as <c>start etcd</c>.</param>
-    public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
-    [
-        .. KubeletChanges(topology, members),
-        .. FileChanges(topology, members),
-        .. Change.On(
-            topology.BackupSchedule is null ? [] : members,
-            $"install {BackupUnits.TimerPath}{BackupCopy.Describe(topology.BackupSchedule?.Copy)}"),
-        .. ManifestChanges(topology, members, effect),
-    ];
-
-    public static IEnumerable<EtcdPhaseChange> KubeletChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => from member in members
-           let kubelet = KubeletOptions.Of(topology, member)
-           select new EtcdPhaseChange(
-               member.Name,
-               $"write {kubelet.DropInPath} and {kubelet.ConfigPath} and restart the kubelet, unless the files are up to date");
-
-    public static EtcdPhaseChange[] FileChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members) =>
-    [
-        .. Change.On(
-            members,
-            $"write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}, unless they are up to date"),
-        .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host, which is the topology's caKeyHost"),
-    ];
-
-    /// <summary>Returns the plan entries for writing the etcd manifest on the hosts of the given members.</summary>
-    /// <param name="effect">The text that the plan shows as the effect of the new manifest, such as <c>start etcd</c>.</param>
-    public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
-        => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
-
-    /// <summary>
-    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports, so they must
-    /// not run with -WhatIf or before the hosts are locked. Running the checks as a plan step guarantees both conditions.
-    /// </summary>
-    /// <param name="anyData">Whether the checks accept existing etcd data from any member or cluster. Pass true if the calling operation
-    /// replaces the data.</param>
-    /// <param name="known">The state of the hosts when the plan was created. Pass null if the calling operation changes the hosts before it
-    /// installs etcd, because that state is then out of date.</param>
-    public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
-        => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
-        {
-            Verify = request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, token),
-        };
+    /// <summary>Returns the checks of Test-EtcdHost, for <see cref="ProcedurePlan.Preflight"/>. Null if no member is installed.</summary>
+    /// <param name="anyData">Whether the procedure replaces the hosts' data, so that any data is accepted.</param>
+    /// <param name="known">The inspection of the hosts, if the procedure has one.</param>
+    public static PhaseAction? Of(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
+        => request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, token);
 
     /// <summary>
     /// Rejects a host whose etcd CA certificate differs from the one in the staging folder. Without this early check, the installation
@@ -89,45 +44,11 @@ internal static class InstallPhase
             cancellationToken);
     }
 
-    /// <summary>
-    /// Runs a complete installation (<see cref="InstallProcedure"/>) as part of another operation, such as an upgrade. The caller must have
-    /// locked the hosts. Reports each host that fails.
-    /// </summary>
-    /// <returns>The steps of the installation and their outcomes; null if planning failed for a host.</returns>
-    public static async Task<EtcdRun?> RunAsync(
-        ClusterContext context, PlanRequest request, InstallOptions options, CancellationToken cancellationToken)
-    {
-        var failures = new HostFailures(context.Events);
-        await using var install = new InstallProcedure(context.With(failures.Events), request) { Options = options };
-        try
-        {
-            IReadOnlyList<Phase> phases = (await install.PlanAsync(cancellationToken)).Phases;
-            foreach (PhaseAction precondition in phases.SelectMany(phase => phase.Preconditions))
-            {
-                await precondition(cancellationToken);
-            }
-
-            foreach (Phase phase in phases)
-            {
-                int before = failures.Count;
-                await (phase.Pending.Count > 0 ? phase.Apply! : phase.Verify!)(cancellationToken);
-                if (failures.Count > before && !phase.ContinuesWithoutFailedHosts)
-                {
-                    break;
-                }
-            }
-        }
-        catch (HostsFailedException)
-        {
-            // Ignore this exception. It only says that some hosts failed, and each host's own error has already been reported.
-        }
-
-        return install.Result;
-    }
-
     private static async Task CheckHostsAsync(
         ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known, CancellationToken cancellationToken)
     {
+        context.Events.Progress(null, $"Checking the hosts of {string.Join(", ", request.Members)}");
+        await Task.WhenAll(request.Members.Select(member => RequireUnlockedAsync(context, member, cancellationToken)));
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
             new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
@@ -161,9 +82,10 @@ internal static class InstallPhase
 
         // Show the warnings of the preflight checks. Skip the warnings about problems that the installation will fix, because the plan
         // already shows those fixes.
-        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))
+        foreach (IGrouping<string, string> same in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall)
+            .GroupBy(row => $"{Text(row)}. {row.Remedy}", row => row.HostName))
         {
-            context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
+            context.Events.Warning($"{string.Join(", ", same)}: {same.Key}");
         }
 
         EtcdHostCheck[] errors = [.. rows.Where(r => r.Severity == EtcdCheckSeverity.Error)];
@@ -178,6 +100,16 @@ internal static class InstallPhase
         if (!anyData)
         {
             await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
+        }
+    }
+
+    // The checks listen on etcd's ports, which would disturb another command that is starting etcd.
+    private static async Task RequireUnlockedAsync(ClusterContext context, EtcdMember member, CancellationToken cancellationToken)
+    {
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        if (await session.QueryAsync(HostRuns.Holder, cancellationToken) is { } holder)
+        {
+            throw RunText.Locked(holder);
         }
     }
 

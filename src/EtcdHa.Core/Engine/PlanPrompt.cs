@@ -1,0 +1,122 @@
+using System.Globalization;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>A plan as text. Lines end with LF.</summary>
+/// <param name="Full">Everything that the plan does, for -WhatIf.</param>
+/// <param name="Brief">The text of the prompt. It ends with the warnings, the data loss and the downtime.</param>
+/// <param name="IsRoutine">See <see cref="ProcedurePlan.IsRoutine"/>.</param>
+internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
+{
+    // A window of 30 lines also needs room for the caption, the question and the choices.
+    private const int MaxLines = 25;
+    private const int MaxWarningLines = 9;
+    private const string Indent = "      ";
+
+    /// <param name="warnings">The warnings that the procedure has reported. They may have scrolled out of the window.</param>
+    public static PlanPrompt Of(ProcedurePlan plan, ClusterContext context, IReadOnlyList<string> warnings)
+    {
+        string[] head = [plan.Summary + ".", "Members: " + string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)))];
+        string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes];
+        string[] risks = [.. Risks(plan, context)];
+        string[] full =
+        [
+            .. head, "", .. plan.Details is null ? [] : new[] { plan.Details, "" },
+            .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks,
+        ];
+
+        IEnumerable<string> all = TopologyRules.Validate(context.Topology).Warnings.Concat(warnings).Concat(plan.Warnings).Distinct();
+        string[] top = [.. Wrap(head), ""];
+        string[] end = ["", .. Wrap(notes), .. WarningLines([.. all]), .. Wrap(risks)];
+        string[] brief = [.. top, .. Middle(plan, MaxLines - top.Length - end.Length), .. end];
+        return new(string.Join('\n', full).TrimEnd() + "\n", string.Join('\n', brief).TrimEnd() + "\n", plan.IsRoutine);
+    }
+
+    private static IEnumerable<string> Risks(ProcedurePlan plan, ClusterContext context)
+    {
+        if (plan.DataLoss is { } loss)
+        {
+            yield return $"Data loss: {loss}";
+        }
+
+        if ((plan.Downtime ?? (context.Settings.MayLoseQuorum ? "possible, because of -AllowQuorumLoss." : null)) is { } downtime)
+        {
+            yield return $"Downtime: {downtime}";
+        }
+    }
+
+    // Returns the most detailed description of the phases that fits.
+    private static string[] Middle(ProcedurePlan plan, int room)
+    {
+        string[] details = plan.BriefDetails is null ? [] : [.. Wrap([plan.BriefDetails]), ""];
+        string[] withChanges = [.. details, .. Wrap(plan.Phases.SelectMany(PhaseWithChanges))];
+        if (withChanges.Length <= room)
+        {
+            return withChanges;
+        }
+
+        const string More = "Run the command with -WhatIf to see every change.";
+        string[] withHosts = [.. details, .. Wrap(plan.Phases.Select(PhaseWithHosts)), More];
+        if (withHosts.Length <= room)
+        {
+            return withHosts;
+        }
+
+        IEnumerable<string> ids = plan.Phases.Select(phase => phase.IsPointOfNoReturn ? $"{phase.Id} (POINT OF NO RETURN)" : phase.Id);
+        string[] onlyIds = [.. Wrap([$"Phases: {string.Join(", ", ids)}."]), More];
+        return [.. details.Take(room - onlyIds.Length), .. onlyIds];
+    }
+
+    private static List<string> WarningLines(string[] warnings)
+    {
+        List<string> lines = [];
+        for (int i = 0; i < warnings.Length; i++)
+        {
+            string[] next = Wrap([$"Warning: {warnings[i].Split('\n')[0]}"]);
+            if (i > 0 && lines.Count + next.Length > MaxWarningLines)
+            {
+                lines.Add($"Warning: {warnings.Length - i} more. Scroll up, or run the command with -WhatIf.");
+                break;
+            }
+
+            lines.AddRange(next);
+        }
+
+        return lines;
+    }
+
+    private static string[] Wrap(IEnumerable<string> texts)
+        => [.. texts.SelectMany(text => text.Split('\n')).SelectMany(line => TerminalText.Wrap(line))];
+
+    private static string Numbered(int index, string text) => string.Create(CultureInfo.InvariantCulture, $"{index + 1,2}. {text}");
+
+    private static IEnumerable<string> PhaseWithChanges(Phase phase, int index) =>
+    [
+        Numbered(index, phase.ToString()),
+        .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
+            .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
+        .. phase.IsPointOfNoReturn ? [Indent + "This phase is the POINT OF NO RETURN."] : Array.Empty<string>(),
+    ];
+
+    private static string PhaseWithHosts(Phase phase, int index)
+    {
+        string targets = string.Join(", ", phase.Pending.Select(change => change.Target).Distinct());
+        string line = Numbered(index, targets.Length == 0 ? phase.Description : $"{phase.Description} ({targets})");
+        return phase.IsPointOfNoReturn ? line + ". POINT OF NO RETURN" : line;
+    }
+
+    private static string WithHost(EtcdMember member, ClusterContext context)
+    {
+        try
+        {
+            return $"{member} ({context.Hosts.NameOf(member)})";
+        }
+        catch (EtcdSshException)
+        {
+            // This host's SSH settings are invalid, so show the member's address instead of its SSH target. The invalid settings are
+            // reported later, when the command needs to connect to the host.
+            return $"{member} ({member.Address})";
+        }
+    }
+}

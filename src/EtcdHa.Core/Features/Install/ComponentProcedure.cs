@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>
+/// Runs the phases of <see cref="Installer"/> for one component, as a single step of the kubeadm guide. Each member gets a result or an
+/// error of its own. With -WhatIf, no host is contacted.
+/// </summary>
+internal sealed class ComponentProcedure(ClusterContext context, PlanRequest request, HostComponent component) : Procedure(context)
+{
+    public override bool WritesStagingFolder => false;
+
+    public override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
+    {
+        bool choosesCaKeyHost = component.Kind == EtcdComponent.Files && CaKeyPlacement.MayChoose(request.Topology)
+            && request.Members.Contains(request.Topology.Members[0]);
+        ConcurrentQueue<Failure> leftOut = [];
+        PlanningResult? planned = Context.Settings.IsDryRun ? null : await InspectAsync(choosesCaKeyHost, leftOut, cancellationToken);
+        var installer = new Installer(Context, () => planned?.Request ?? request) { Planned = planned, Only = component };
+        string? caKeyHost = planned is null ? request.Topology.Members[0].Name : planned.Plan.Topology.CaKeyHost;
+        bool isDisruptive = planned?.Rolling.Count > 0;
+        return new($"{component.Summary}. Hosts that are already up to date are not changed",
+        [
+            new Phase("choose-ca-key-host", "Choose the host that gets the CA's private key")
+            {
+                Pending = Change.OnWorkstation($"if the cluster is new, set caKeyHost to {caKeyHost} in the topology"),
+                Apply = token => Task.Run(() => RecordCaKeyHost(caKeyHost), token),
+            }.When(choosesCaKeyHost && caKeyHost is not null && planned?.Members.Count != 0),
+            .. installer.Phases,
+            new Phase("compare-data", "Verify that the members that have started on existing data have the cluster's data")
+            {
+                Verify = token => CompareDataAsync([.. installer.Remaining.Intersect(StartedOnData(planned))], token),
+            }.When(StartedOnData(planned).Any()),
+        ])
+        {
+            LeftOut = [.. leftOut.OrderBy(failure => failure.Member!.Name, StringComparer.Ordinal)],
+            LocksOnDemand = !isDisruptive,
+            Lock = token => QuorumGuard.LockAsync(planned!.Members, token),
+            IsRoutine = !isDisruptive,
+            BriefDetails = isDisruptive ? PlanText.Brief(planned!.Plan) : null,
+            Downtime = isDisruptive ? PlanText.Downtime(planned!.Plan) : null,
+        };
+    }
+
+    private static IEnumerable<EtcdMember> StartedOnData(PlanningResult? planned) =>
+        from member in planned?.Members ?? []
+        where planned!.FactsOf(member).Etcd is { MayRun: false, IsKubeletRunning: true, DataIds: not null }
+        where planned!.StepsOn(member).Any(step => step.Component == EtcdComponent.StaticPod)
+        select member;
+
+    private async Task<PlanningResult> InspectAsync(
+        bool choosesCaKeyHost, ConcurrentQueue<Failure> leftOut, CancellationToken cancellationToken)
+    {
+        // From here on, a host's lock is refused if another command has changed the host since its inspection.
+        Context.BeginChanges();
+        EtcdTopology topology = choosesCaKeyHost
+            ? CaKeyPlacement.Choose(request.Topology, request.StagingPath, Context.Guard!.Facts, Context.Events.Warning)
+            : request.Topology;
+        RunEvents events = Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) };
+        PlanningResult planned = await new ClusterPlanner(Context.With(events)) { Only = component }
+            .PlanAsync(request with { Topology = topology }, cancellationToken);
+        foreach (string warning in planned.Plan.Warnings)
+        {
+            Context.Events.Warning(warning);
+        }
+
+        return planned;
+    }
+
+    private void RecordCaKeyHost(string? host)
+        => Topology = TopologyRecorder.Record(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
+
+    // A member can be healthy although its data differs.
+    private async Task CompareDataAsync(EtcdMember[] started, CancellationToken cancellationToken)
+    {
+        ClusterView view =
+            await MemberStop.WaitUntilHealthyAsync(QuorumGuard, started, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+        await DataComparison.CheckStartedAsync(Context.Etcd, view, started, Context.Events.Warning, cancellationToken);
+    }
+}

@@ -1,0 +1,184 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>The last phase of an installation: verifies the files, waits for healthy members, and records a new cluster's ID.</summary>
+internal sealed record InstallCheck
+{
+    /// <summary>How long a joining member may take to receive the data. An etcd 3.4 learner does not respond until it has the data.</summary>
+    public TimeSpan? CatchUpTimeout { get; init; }
+
+    /// <summary>Whether a later phase disarms the alarms and compares the data, as in a restore.</summary>
+    public bool AcceptsAlarms { get; init; }
+
+    /// <summary>Whether the procedure continues if the hosts that have not failed are healthy.</summary>
+    public bool AcceptsFailedHosts { get; init; }
+
+    /// <summary>Whether the health of each member is added to <see cref="EtcdOperation.Details"/>.</summary>
+    public bool ReportsHealth { get; init; }
+
+    /// <summary>Reports invalid files and unhealthy members to <see cref="RunEvents.Failed"/>.</summary>
+    /// <param name="members">The members whose hosts have not failed.</param>
+    /// <returns>The topology, with the ID of a new cluster.</returns>
+    public async Task<EtcdTopology> RunAsync(
+        ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        bool mayChange = !context.Settings.IsDryRun;
+        if (mayChange)
+        {
+            await FinishChangesAsync(context, planned, members, cancellationToken);
+        }
+
+        await CheckFilesAsync(context, planned, members, cancellationToken);
+        (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) = await AwaitHealthAsync(context, planned, members, cancellationToken);
+        foreach (EtcdEndpointHealth row in ReportsHealth ? rows : [])
+        {
+            context.Events.Detail(row with { StagingPath = context.StagingPath });
+        }
+
+        // A member that has started on existing data can be healthy although its data differs.
+        bool hasStartedOnData = !planned.Plan.IsEmpty && planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null });
+        if (isHealthy && hasStartedOnData && !AcceptsAlarms)
+        {
+            ClusterView view = await context.ObserveAsync([], cancellationToken);
+            await DataComparison.CheckStartedAsync(context.Etcd, view, context.Topology.Members, context.Events.Warning, cancellationToken);
+        }
+
+        if (isHealthy && mayChange && context.Settings.StabilityPeriod > TimeSpan.Zero)
+        {
+            await RequireNoFurtherCrashAsync(context, planned, members, cancellationToken);
+        }
+
+        return mayChange
+            ? TopologyRecorder.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New())
+            : context.Topology;
+    }
+
+    // Waiting does not clear the NOSPACE alarm, and raising the quota takes an installation while the alarm is still active.
+    private static bool IsOnlyFull(EtcdEndpointHealth row) => row is { HasQuorum: true, Alarms: ["NOSPACE"] };
+
+    // A host that needed no change can still have the unfinished journal of an interrupted command.
+    private static Task FinishChangesAsync(
+        ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        if (!planned.Plan.IsEmpty)
+        {
+            CaKeyPlacement.Record(context.Topology, context.StagingPath, context.Events.Warning);
+        }
+
+        context.BeginChanges();
+        return context.ForEachHostAsync(
+            members, async (member, token) => await (await context.Hosts.OpenAsync(member, token)).CleanUpInterruptedRunAsync(token),
+            cancellationToken);
+    }
+
+    private static async Task CheckFilesAsync(
+        ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        PlanRequest request = planned.Request with { Members = members };
+        IEnumerable<IReadOnlyList<CheckedFile>> found = planned.Plan.IsEmpty
+            ? planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)))
+            : await context.ObserveHostsAsync(request, ObserveAsync, cancellationToken);
+        string[] wrong =
+        [
+            .. found.SelectMany(host => host).Select(file => file.Row).Where(row => !row.Passed)
+                .Select(row => $"{row.Member}: {row.Path}: {string.Join(", ", row.Findings)}"),
+        ];
+        if (wrong.Length > 0)
+        {
+            context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, string.Join("; ", wrong))
+            {
+                Subject = context.Topology,
+            });
+        }
+
+        HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
+            => MemberFilesChecker.Query(target, target.Expected(), context.Clock.GetUtcNow());
+
+        // Also waits for an etcd process, because earlier health checks would fail, and would slow down etcd's start.
+        async Task<IReadOnlyList<CheckedFile>> ObserveAsync(HostSession session, MemberTarget target, CancellationToken token)
+        {
+            HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(target);
+            return (await session.QueryAsync([files, EtcdProcess.WaitForAny], token)).Of(files);
+        }
+    }
+
+    // A member that keeps crashing, for example because its disk is full, can pass a health check between two crashes.
+    private static Task RequireNoFurtherCrashAsync(
+        ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        QuorumGuard guard = context.NewQuorumGuard();
+        return Task.WhenAll(members.Where(member => planned.FactsOf(member).Etcd.HasExited)
+            .Select(member => guard.AwaitProcessAsync(member, context.Settings.StabilityPeriod, planned.ObservedAt, cancellationToken)));
+    }
+
+    private static async Task<string?> DescribeCatchUpAsync(
+        ClusterContext context, EtcdMember member, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+    {
+        try
+        {
+            HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+            return await session.QueryAsync(DataDirectoryState.ReceivedQuery(context.Topology), cancellationToken) is { } came
+                ? $"Receiving data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
+        }
+        catch (EtcdHaException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, bool IsHealthy)> AwaitHealthAsync(
+        ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
+        bool mayChange = !context.Settings.IsDryRun;
+        TimeSpan timeout = CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
+        var backOff = new CrashBackOff(topology, context.Hosts, context.Run.Log, context.Clock);
+        context.Events.Progress(null, "Waiting until the cluster is healthy");
+        IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
+            () => context.Etcd.CheckAsync(topology, cancellationToken), IsEnough, timeout, ReportAsync, context.Clock, cancellationToken);
+        foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
+        {
+            context.Events.Warning(warning);
+        }
+
+        if (!AcceptsAlarms && rows.Any(IsOnlyFull))
+        {
+            context.Events.Warning("The cluster rejects writes, because the NOSPACE alarm is active. Free space or raise the quota, "
+                + $"then run: {CommandText.For(topology, "Clear-EtcdAlarm")}");
+        }
+
+        if (rows.All(IsEnough))
+        {
+            return (rows, true);
+        }
+
+        // Older crashes explain nothing, unless this command has changed nothing.
+        TimeSpan? maxAge = mayChange ? context.Clock.GetElapsedTime(planned.ObservedAt) : null;
+        string why = await new UnhealthyReasons(context.Hosts).OfAsync(topology, rows, cancellationToken, maxAge);
+        context.Events.Failed(new EtcdTimeoutException(EtcdError.ClusterUnhealthy, timeout.TotalSeconds, why) { Subject = topology });
+        return (rows, false);
+
+        bool IsEnough(EtcdEndpointHealth row) => row.Healthy || IsOnlyFull(row) || (AcceptsAlarms && row.Alarms.Count > 0)
+            || !members.Any(member => member.Name == row.Member!.Name);
+
+        async Task ReportAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
+        {
+            foreach (EtcdEndpointHealth row in now)
+            {
+                string? coming = CatchUpTimeout is not null && row.MemberId is null
+                    ? await DescribeCatchUpAsync(context, row.Member!, now, cancellationToken) : null;
+                context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until etcd is healthy: {row.Error}");
+            }
+
+            await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
+                .Select(row => backOff.PollAsync(row.Member!, cancellationToken)));
+        }
+    }
+}

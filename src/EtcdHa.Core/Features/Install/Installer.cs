@@ -1,0 +1,286 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>
+/// The phases that install members, in the order of the kubeadm guide. Install-EtcdCluster runs all of them. A cmdlet for a single step of
+/// the guide runs those of one component. A restore, an upgrade and a membership change put them into their own lists.
+/// </summary>
+/// <param name="request">Returns what to install. It is called again by the first phase, because earlier phases can change it.</param>
+internal sealed class Installer(ClusterContext context, Func<PlanRequest> request)
+{
+    // An inspection from before the lock is reused only if no prompt can have come in between.
+    private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
+
+    private readonly HostFailures _failures = new(context.Events);
+    private readonly ConcurrentDictionary<string, bool> _visited = new(StringComparer.Ordinal);
+    private PlanningResult? _planned;
+
+    /// <summary>
+    /// The inspected hosts. Null if earlier phases will change the hosts: the phases then list every change that they might make, and the
+    /// first phase inspects the hosts.
+    /// </summary>
+    public PlanningResult? Planned { get => _planned; init => _planned = value; }
+
+    /// <summary>The one component to install, with a result for each member. Null to install all components, and verify the result.</summary>
+    public HostComponent? Only { get; init; }
+
+    public InstallCheck Check { get; init; } = new();
+
+    /// <summary>Refuses the plan that the first phase has made, by throwing.</summary>
+    public Func<EtcdPlan, CancellationToken, Task> RequirePlan { get; init; } = (_, _) => Task.CompletedTask;
+
+    public PhaseAction BeforeStart { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Receives the topology whenever a phase has recorded something in it.</summary>
+    public Action<EtcdTopology> TopologyRecorded { get; init; } = _ => { };
+
+    public bool HasChangedHost { get; private set; }
+
+    public bool HasFailedHost => _failures.Count > 0;
+
+    /// <summary>The planned members whose hosts have not failed.</summary>
+    public EtcdMember[] Remaining => [.. _planned!.Members.Where(member => !_failures.Contains(member))];
+
+    public Phase[] Phases =>
+    [
+        InStagingFolder("create-configs", "Create the kubeadm configurations", isCertificate: false),
+        InStagingFolder("create-certificates", "Create the CA and the certificates that are missing", isCertificate: true),
+        OnHosts("configure-kubelet", "Configure the kubelet to be a service manager for etcd", EtcdComponent.Kubelet),
+        OnHosts("copy-files", "Copy the certificates and kubeadm configurations", EtcdComponent.Files, EtcdComponent.BackupTimer),
+        OnHosts("create-manifests", "Create the static pod manifests", EtcdComponent.StaticPod) with { Apply = StartAsync },
+        new("update-members", "Update the running members one at a time, and the leader last")
+        {
+            Pending = RollingChanges(),
+            Apply = RollAsync,
+        },
+        new Phase("check-health", "Verify the members' files, and wait until etcd is healthy")
+        {
+            Verify = VerifyAsync,
+            IsAlwaysVerified = true,
+        }.When(Only is null),
+    ];
+
+    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
+
+    private EtcdPlan Plan => _planned!.Plan;
+
+    private ClusterContext Context => context.With(Plan.Topology).With(_failures.Events);
+
+    private EtcdMember[] NotRolling => [.. Remaining.Except(_planned!.Rolling)];
+
+    /// <summary>Throws if the plan would make the cluster lose its quorum, unless the operator allowed that.</summary>
+    /// <exception cref="EtcdPlanException"><c>PlanBreaksQuorum</c>.</exception>
+    public static void RequireQuorum(EtcdPlan plan, OperationSettings settings)
+    {
+        if (!plan.KeepsQuorum && !settings.MayLoseQuorum)
+        {
+            throw new EtcdPlanException(EtcdError.PlanBreaksQuorum, plan.Summary) { Subject = plan };
+        }
+    }
+
+    private Phase InStagingFolder(string id, string description, bool isCertificate)
+    {
+        bool isNeeded = Only is null && _planned?.Staged.Steps.Any(step => step.IsCertificate == isCertificate) != false;
+        return new Phase(id, description)
+        {
+            Pending = Change.OnWorkstation($"write {(isCertificate ? "certificates and keys" : "kubeadmcfg.yaml")} to the staging folder"),
+            Apply = async token =>
+            {
+                _planned ??= await PlanAsync(token);
+                await _planned.Staged.ApplyAsync(isCertificate, context.Clock.GetUtcNow(), context.Events.Verbose, token);
+                TopologyRecorded(Plan.Topology);
+            },
+        }.When(isNeeded);
+    }
+
+    private Phase OnHosts(string id, string description, params EtcdComponent[] kinds) => new(id, description)
+    {
+        Pending = [.. Components.Where(component => kinds.Contains(component.Kind)).SelectMany(ChangesOf)],
+        Apply = async token =>
+        {
+            await InstallTogetherAsync(NotRolling, kinds, token);
+            RequireRemaining();
+        },
+        ContinuesWithoutFailedHosts = true,
+    };
+
+    // A single component is also installed on hosts that need no change, because every member gets a result.
+    private IEnumerable<EtcdPhaseChange> ChangesOf(HostComponent component)
+    {
+        PlanRequest current = request();
+        return from member in _planned is null ? current.Members : NotRolling
+               where _planned is null || IsNeeded(component, member)
+               from change in component.Describe(current.Target(member))
+               select new EtcdPhaseChange(member.Name, change);
+    }
+
+    private EtcdPhaseChange[] RollingChanges()
+    {
+        if (_planned is null)
+        {
+            bool mayRestart = Components.Any(component => component.MayDisrupt);
+            return Change.On(mayRestart ? request().Members : [], "if etcd is running and the host needs these changes, restart it");
+        }
+
+        return
+        [
+            .. from member in _planned.Rolling
+               from component in Components
+               where IsNeeded(component, member)
+               from change in component.Describe(request().Target(member))
+               select new EtcdPhaseChange(member.Name, change),
+        ];
+    }
+
+    private bool IsNeeded(HostComponent component, EtcdMember member)
+        => Only is not null || _planned!.StepsOn(member).Any(step => step.Component == component.Kind);
+
+    private async Task<PlanningResult> PlanAsync(CancellationToken cancellationToken)
+    {
+        PlanningResult planned = await new ClusterPlanner(context).PlanAsync(request(), cancellationToken);
+        EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
+        foreach (string warning in plan.Warnings)
+        {
+            context.Events.Warning(warning);
+        }
+
+        await RequirePlan(plan, cancellationToken);
+        RequireQuorum(plan, context.Settings);
+        return planned;
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember[] starting = NotRolling;
+        int ready = Plan.Topology.Members.Count - _failures.Count;
+        if (Only is null && ready < Plan.Quorum && !Plan.Hosts.Any(host => host.IsEtcdRunning))
+        {
+            context.Events.Warning($"etcd was not started, because only {ready} of {Plan.Topology.Members.Count} members are ready. "
+                + $"A new cluster needs at least {Plan.Quorum}.");
+            throw new HostsFailedException();
+        }
+
+        await BeforeStart(cancellationToken);
+        HostQuery[] waits = [.. starting.Select(CorruptCheckOf).OfType<HostQuery>()];
+        if (waits.Length < starting.Length)
+        {
+            await InstallTogetherAsync(starting, [EtcdComponent.StaticPod], cancellationToken);
+        }
+        else
+        {
+            await StartInTurnAsync(starting, waits, cancellationToken);
+        }
+
+        RequireRemaining();
+    }
+
+    private HostQuery? CorruptCheckOf(EtcdMember member) => _planned!.FactsOf(member) is { Etcd: { MayRun: false, DataIds: not null } } facts
+        ? InitialCorruptCheck.WaitQuery(facts.Target.Manifest)
+        : null;
+
+    // Members that start together on existing data would wait for each other in etcd's initial corruption check.
+    private async Task StartInTurnAsync(EtcdMember[] members, HostQuery[] waits, CancellationToken cancellationToken)
+    {
+        foreach ((EtcdMember member, HostQuery wait) in members.Zip(waits))
+        {
+            await InstallTogetherAsync([member], [EtcdComponent.StaticPod], cancellationToken);
+            if (member != members[^1] && !_failures.Contains(member))
+            {
+                await Context.ForEachHostAsync(
+                    [member], async (_, token) => await (await context.Hosts.OpenAsync(member, token)).QueryAsync([wait], token),
+                    cancellationToken);
+            }
+        }
+    }
+
+    private async Task InstallTogetherAsync(EtcdMember[] members, EtcdComponent[] kinds, CancellationToken cancellationToken)
+    {
+        ConcurrentDictionary<EtcdMember, object?> results = [];
+        IEnumerable<HostComponent> components = Components.Where(component => kinds.Contains(component.Kind));
+        await Context.ForEachHostAsync(
+            members, async (member, token) => results[member] = await InstallAsync(member, components, guard: null, token),
+            cancellationToken);
+        foreach (EtcdMember member in members)
+        {
+            Report(results.GetValueOrDefault(member));
+        }
+    }
+
+    private async Task RollAsync(CancellationToken cancellationToken)
+    {
+        // The member on a failed host may be down, so no other member is restarted.
+        if (_planned!.Rolling.Count > 0)
+        {
+            _failures.ThrowIfAny();
+            QuorumGuard guard = Context.NewQuorumGuard();
+            await Context.RollAsync(
+                guard, _planned.Rolling, async (member, token) => Report(await InstallAsync(member, Components, guard, token)),
+                cancellationToken);
+        }
+    }
+
+    // Returns the result for the member if only one component is installed.
+    private async Task<object?> InstallAsync(
+        EtcdMember member, IEnumerable<HostComponent> components, QuorumGuard? guard, CancellationToken cancellationToken)
+    {
+        object? result = null;
+        MemberFacts facts = _planned!.FactsOf(member);
+        MemberTarget target = facts.Target with { Topology = Plan.Topology };
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        foreach (HostComponent component in components.Where(component => IsNeeded(component, member)))
+        {
+            context.Events.Progress(member, component.ProgressText);
+            bool isFirst = _visited.TryAdd(member.Name, true);
+            bool isCurrent = session.IsLocked || context.Clock.GetElapsedTime(_planned.ObservedAt) < InspectionMaxAge;
+            var steps = new PlannedSteps(_planned.StepsOn(member), session.HostName, context.Events.Verbose, () => HasChangedHost = true);
+            var tools = new StepTools(context.Log, new QuorumGuardHook(guard, session, target, steps))
+            {
+                KubeletTimeout = context.Settings.KubeletTimeout,
+                EtcdVerifiesKubelet = Only is null && !facts.Etcd.MayRun,
+                Now = context.Clock.GetUtcNow(),
+                CachedAnswer = isFirst && isCurrent && guard is null ? facts.Answer : null,
+            };
+            result = await component.ApplyAsync(session, target, tools, cancellationToken);
+        }
+
+        if (Only is null)
+        {
+            return null;
+        }
+
+        await session.CleanUpInterruptedRunAsync(cancellationToken);
+        return result;
+    }
+
+    private void Report(object? result)
+    {
+        if (result is not null)
+        {
+            context.Events.Detail(result);
+        }
+    }
+
+    private void RequireRemaining()
+    {
+        if (Remaining.Length == 0)
+        {
+            throw new HostsFailedException();
+        }
+    }
+
+    private async Task VerifyAsync(CancellationToken cancellationToken)
+    {
+        TopologyRecorded(await Check.RunAsync(Context, _planned!, Remaining, cancellationToken));
+        if (!Check.AcceptsFailedHosts)
+        {
+            _failures.ThrowIfAny();
+        }
+    }
+}

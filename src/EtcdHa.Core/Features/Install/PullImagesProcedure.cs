@@ -1,0 +1,42 @@
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>Pulls the etcd image on the members' hosts. Implements Install-EtcdImage.</summary>
+/// <param name="timeout">The timeout for one pull.</param>
+internal sealed class PullImagesProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, TimeSpan timeout) : Procedure(context)
+{
+    public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(
+        new ProcedurePlan("Pull the etcd image. Hosts that are already up to date are not changed",
+        [
+            new("pull-images", "Pull the etcd image")
+            {
+                Pending = Change.On(members, $"pull {EtcdImage.For(Topology)} and the sandbox image"),
+                Apply = PullAsync,
+                ContinuesWithoutFailedHosts = true,
+            },
+        ])
+        {
+            LocksOnDemand = true,
+        });
+
+    private async Task PullAsync(CancellationToken cancellationToken)
+    {
+        PlanRequest request = new(Topology, members, Context.StagingPath, new());
+        foreach (EtcdHostImage image in await Context.ObserveHostsAsync(request, PullAsync, cancellationToken))
+        {
+            Context.Events.Detail(image);
+        }
+    }
+
+    private async Task<EtcdHostImage> PullAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
+    {
+        Context.Events.Progress(target.Member, $"Pulling {EtcdImage.For(Topology)}");
+        EtcdHostImage image = await ImagePuller.PullAsync(session, target, timeout, Context.Log, cancellationToken);
+        await session.CleanUpInterruptedRunAsync(cancellationToken);
+        return image;
+    }
+}
