@@ -32,7 +32,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
           <maml:name>NewMember</maml:name>
@@ -218,7 +218,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CatchUpTimeout</maml:name>
@@ -380,7 +380,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="none">
         <maml:name>NewMember</maml:name>
@@ -514,6 +514,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -630,7 +642,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
@@ -817,7 +829,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Compression</maml:name>
@@ -980,7 +992,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
@@ -1114,6 +1126,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -1246,7 +1270,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Recover</maml:name>
@@ -1437,7 +1461,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Recover</maml:name>
@@ -1595,6 +1619,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -1698,17 +1734,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Compare-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipMembership</maml:name>
@@ -1837,17 +1873,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Compare-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -1987,17 +2023,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -2131,6 +2167,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -2225,17 +2273,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Compare-EtcdData</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -2324,17 +2372,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -2419,6 +2467,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -2512,7 +2572,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
@@ -2681,7 +2741,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Newest</maml:name>
@@ -2826,7 +2886,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
@@ -2947,6 +3007,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -3070,7 +3142,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
           <maml:name>SshTarget</maml:name>
@@ -3250,7 +3322,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatesDirectory</maml:name>
@@ -3406,7 +3478,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
         <maml:name>SshTarget</maml:name>
@@ -3540,6 +3612,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -3659,7 +3743,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
@@ -3826,7 +3910,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
@@ -3960,6 +4044,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -4081,7 +4177,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
@@ -4318,7 +4414,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Format</maml:name>
@@ -4531,7 +4627,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
@@ -4712,6 +4808,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -5502,17 +5610,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdAlarm</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -5601,17 +5709,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -5696,6 +5804,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -5883,17 +6003,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdBackupSchedule</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -5982,17 +6102,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -6077,6 +6197,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -6168,17 +6300,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdCertificate</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Within</maml:name>
@@ -6279,17 +6411,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Get-EtcdCertificate</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -6401,17 +6533,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -6521,6 +6653,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -6623,17 +6767,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
@@ -6744,17 +6888,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
@@ -6863,6 +7007,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -7273,17 +7429,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdMember</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -7384,17 +7540,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -7491,6 +7647,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -7773,17 +7941,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdPlan</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
@@ -7901,17 +8069,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
@@ -8021,6 +8189,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -8103,17 +8283,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdRecoveryOption</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
@@ -8214,17 +8394,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
@@ -8322,6 +8502,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -8409,29 +8601,30 @@
     </command:details>
     <maml:description>
       <maml:para>One execution of a command is called a run. A run that changes a host locks that host, and records its steps in the host's journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</maml:para>
-      <maml:para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging folder. This cmdlet returns the runs from that file too. Their Member and HostName properties are empty.</maml:para>
+      <maml:para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging folder.</maml:para>
+      <maml:para>The cmdlet returns one object for each run, newest first. Its Journals property has the run's entry in each journal.</maml:para>
       <maml:para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the run renews the lock.</maml:para>
       <maml:para>If a run's State is Interrupted, the workstation or the SSH connection failed during the run, or the host restarted. The next run on that host reports the interruption, cleans up after the interrupted run, and then continues with its own work.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdRunJournal</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Newest</maml:name>
           <maml:description>
-            <maml:para>The number of runs (executions of a command) to return from each journal, newest first.</maml:para>
+            <maml:para>The number of runs (executions of a command) to return for each cluster, newest first.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -8515,22 +8708,22 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Newest</maml:name>
         <maml:description>
-          <maml:para>The number of runs (executions of a command) to return from each journal, newest first.</maml:para>
+          <maml:para>The number of runs (executions of a command) to return for each cluster, newest first.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -8611,6 +8804,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -8639,7 +8844,7 @@
         <maml:title>---------- Example 1: Find out who is changing the hosts ----------</maml:title>
         <dev:code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</dev:code>
         <dev:remarks>
-          <maml:para>For each locked host, returns the run that holds the lock.</maml:para>
+          <maml:para>Returns the runs that hold the lock of a host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -8647,7 +8852,7 @@
         <maml:title>---------- Example 2: Find out where the last run stopped ----------</maml:title>
         <dev:code>$topology | Get-EtcdRunJournal -Newest 1 | Format-List State, Owner, StepInFlight, Steps</dev:code>
         <dev:remarks>
-          <maml:para>Shows the newest run on each host, with its steps and the step that was in progress.</maml:para>
+          <maml:para>Shows the newest run, with its steps and the step that was in progress.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -9314,6 +9519,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -10545,7 +10762,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
@@ -10752,7 +10969,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
@@ -10922,6 +11139,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -11039,7 +11268,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
@@ -11184,7 +11413,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
@@ -11293,6 +11522,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -11419,7 +11660,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeletTimeout</maml:name>
@@ -11587,7 +11828,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubeletTimeout</maml:name>
@@ -11721,6 +11962,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -11842,7 +12095,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generator</maml:name>
@@ -12042,7 +12295,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Generator</maml:name>
@@ -12200,6 +12453,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -12311,17 +12576,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Measure-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Interval</maml:name>
@@ -12434,17 +12699,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Interval</maml:name>
@@ -12554,6 +12819,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -12651,7 +12928,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewMember</maml:name>
@@ -12831,7 +13108,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewMember</maml:name>
@@ -12999,7 +13276,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NewMember</maml:name>
@@ -13157,6 +13434,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -13276,7 +13565,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>To</maml:name>
@@ -13409,7 +13698,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>To</maml:name>
@@ -13506,6 +13795,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -13676,6 +13977,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -13898,6 +14211,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -14115,6 +14440,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -14662,6 +14999,7 @@
       <maml:para>For each member, the cmdlet writes MEMBER/kubeadmcfg.yaml, where MEMBER is the member's name. The file has the content that the kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
       <maml:para>The cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. If you did not specify a token yourself and the staging folder already has one, the cmdlet keeps the folder's token.</maml:para>
       <maml:para>Each output object contains the topology, including the saved initial-cluster-token. Pipe the output to the next installation cmdlet, so that all installation steps use the same token.</maml:para>
+      <maml:para>The certificates and manifests are generated from the topology, not from the staged files. If you edit a staged kubeadmcfg.yaml, etcd.yaml or topology.yaml, the next cmdlet that would use or overwrite the file stops and shows your edits. Use -ImportEdits to take them into the topology, or -Force to discard them.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -14678,6 +15016,100 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterConfigurationOnly</maml:name>
+          <maml:description>
+            <maml:para>Writes only ClusterConfiguration and omits InitConfiguration. The kubeadm HA etcd guide used this format for the kubeadm API versions v1beta1 and v1beta2. The format has a bug (kubernetes/website#31287): kubeadm issues every member's certificates for the name and address of the machine that runs kubeadm, instead of the member's own name and address.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Overwrites the staged files that were edited: topology.yaml, and the files of the selected members.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>New-EtcdKubeadmConfig</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ImportEdits</maml:name>
+          <maml:description>
+            <maml:para>Takes the edits in all staged files into the topology, and saves them in its file. SANs and etcd flags apply to the members whose files were edited. Other settings, such as the image tag, apply to the whole cluster. Names, addresses and ports are not imported.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterConfigurationOnly</maml:name>
@@ -14751,10 +15183,34 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ImportEdits</maml:name>
+        <maml:description>
+          <maml:para>Takes the edits in all staged files into the topology, and saves them in its file. SANs and etcd flags apply to the members whose files were edited. Other settings, such as the image tag, apply to the whole cluster. Names, addresses and ports are not imported.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterConfigurationOnly</maml:name>
         <maml:description>
           <maml:para>Writes only ClusterConfiguration and omits InitConfiguration. The kubeadm HA etcd guide used this format for the kubeadm API versions v1beta1 and v1beta2. The format has a bug (kubernetes/website#31287): kubeadm issues every member's certificates for the name and address of the machine that runs kubeadm, instead of the member's own name and address.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Force</maml:name>
+        <maml:description>
+          <maml:para>Overwrites the staged files that were edited: topology.yaml, and the files of the selected members.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -14786,6 +15242,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -14852,7 +15320,15 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 3: Write the format that the kubeadm HA etcd guide used until 2022 ----------</maml:title>
+        <maml:title>---------- Example 3: Keep the edits that you have made in the staged files ----------</maml:title>
+        <dev:code>New-EtcdKubeadmConfig ./etcd.yaml -ImportEdits</dev:code>
+        <dev:remarks>
+          <maml:para>Adds the edits, such as a SAN or an etcd flag, to ./etcd.yaml, and writes the staged files again.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Write the format that the kubeadm HA etcd guide used until 2022 ----------</maml:title>
         <dev:code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath ./old-page</dev:code>
         <dev:remarks>
           <maml:para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output with files that someone created by following an older version of that guide.</maml:para>
@@ -15943,6 +16419,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -16080,7 +16568,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's. The cmdlet warns when it uses this default.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16590,7 +17078,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's. The cmdlet warns when it uses this default.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -17089,7 +17577,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's.</maml:para>
+          <maml:para>The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version for which EtcdHa's generated files were compared with kubeadm's. The cmdlet warns when it uses this default.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17728,7 +18216,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MinimumFreePercent</maml:name>
@@ -17931,7 +18419,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MinimumFreePercent</maml:name>
@@ -18100,6 +18588,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -18398,7 +18898,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Interval</maml:name>
@@ -18639,7 +19139,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Interval</maml:name>
@@ -18844,6 +19344,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -19258,7 +19770,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MemberId</maml:name>
@@ -19426,7 +19938,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MemberId</maml:name>
@@ -19559,6 +20071,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -19956,7 +20480,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -20176,7 +20700,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -20358,6 +20882,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -20478,7 +21014,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -20634,7 +21170,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -20755,6 +21291,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -20880,7 +21428,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
@@ -21153,7 +21701,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Backup</maml:name>
@@ -21426,7 +21974,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>FromMember</maml:name>
@@ -21664,7 +22212,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SnapshotPath</maml:name>
@@ -21942,6 +22490,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -22126,7 +22686,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -22311,7 +22871,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewName</maml:name>
@@ -22496,7 +23056,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -22654,6 +23214,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -22774,7 +23346,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
@@ -22919,7 +23491,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
@@ -23028,6 +23600,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -23138,7 +23722,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
@@ -23294,7 +23878,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -23416,6 +24000,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -23515,22 +24111,25 @@
       <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
       <maml:para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry date.</maml:para>
+      <maml:para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you select only some members, a warning and the UncheckedMembers property name the others.</maml:para>
+      <maml:para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</maml:para>
+      <maml:para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in the staging folder, and shows the next steps. It changes nothing else.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdClusterHealth</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Wait</maml:name>
@@ -23705,17 +24304,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdClusterHealth</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -23901,17 +24500,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -24093,6 +24692,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -24206,17 +24817,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdExternalConfig</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -24329,17 +24940,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdExternalConfig</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -24463,17 +25074,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -24595,6 +25206,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -24691,17 +25314,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdHost</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generator</maml:name>
@@ -24833,17 +25456,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdHost</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -24975,17 +25598,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -25119,6 +25742,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -25217,17 +25852,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdMemberFiles</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -25304,17 +25939,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdMemberFiles</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -25402,17 +26037,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -25497,6 +26132,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -25593,17 +26240,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdQuorum</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Action</maml:name>
@@ -25724,17 +26371,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdQuorum</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
@@ -25866,17 +26513,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
@@ -25997,6 +26644,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -26536,17 +27195,17 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdUpgrade</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
@@ -26669,17 +27328,17 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdUpgrade</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>EtcdVersion</maml:name>
@@ -26814,17 +27473,17 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>EtcdVersion</maml:name>
@@ -26958,6 +27617,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -27058,7 +27729,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
@@ -27202,7 +27873,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
@@ -27311,6 +27982,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -27430,7 +28113,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
@@ -27586,7 +28269,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
@@ -27708,6 +28391,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -27822,7 +28517,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewMember</maml:name>
@@ -27943,7 +28638,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NewMember</maml:name>
@@ -28028,6 +28723,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -28333,7 +29040,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
@@ -28454,7 +29161,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
@@ -28539,6 +29246,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -28656,7 +29375,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Name</maml:name>
@@ -28856,7 +29575,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Name</maml:name>
@@ -29014,6 +29733,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -29156,7 +29887,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Phase</maml:name>
@@ -29360,7 +30091,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
@@ -29516,7 +30247,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
@@ -29686,6 +30417,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -29817,7 +30560,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
@@ -30024,7 +30767,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>EtcdVersion</maml:name>
@@ -30243,7 +30986,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
@@ -30427,7 +31170,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>EtcdVersion</maml:name>
@@ -30621,6 +31364,18 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
         <maml:description>
@@ -30765,7 +31520,7 @@
             <maml:name>EtcdTopology</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -30932,7 +31687,7 @@
           <maml:name>EtcdTopology</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -31065,6 +31820,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>

@@ -37,7 +37,7 @@ internal static class CompactJson
     private static object? Value(object? value, object owner) => value switch
     {
         EtcdMember member when owner is EtcdTopology => Nested(member),
-        EtcdTopology or EtcdMember or Enum => value.ToString(),
+        EtcdTopology or EtcdMember or EtcdFailedMember or Enum => value.ToString(),
         TimeSpan duration => duration.ToString("c", CultureInfo.InvariantCulture),
         SecureString => "(redacted)",
         ICompactJson => Nested(value),
@@ -54,5 +54,6 @@ internal static class CompactJson
     private static object? InFull(IDictionary values) => ToJObject is null ? values : ToJObject.Invoke(null, [values]);
 
     private static bool IsOmittedWhenNested(string property)
-        => property is nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath);
+        => property is nameof(EtcdMemberResult.Topology) or nameof(EtcdMemberResult.StagingPath)
+            or nameof(EtcdMemberResult.FailedMembers);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace EtcdHa;
@@ -51,6 +52,29 @@ internal static partial class TerminalText
         yield return line;
     }
 
+    /// <summary>Breaks the lines of a text at spaces. A command stays on one line, so that it can be pasted.</summary>
+    public static string WrapProse(string text, int width, int firstColumn)
+    {
+        var wrapped = new StringBuilder();
+        int column = firstColumn;
+        foreach (string line in text.Split('\n'))
+        {
+            int command = Command().Match(line) is { Success: true } match ? match.Index : line.Length;
+            foreach (string word in Word().Matches(line[..command]).Select(found => found.Value).Append(line[command..]))
+            {
+                bool fits = column == 0 || word.Length == 0 || column + word.Length <= width;
+                string placed = fits ? word : word.TrimStart();
+                wrapped.Append(fits ? "" : "\n").Append(placed);
+                column = (fits ? column : 0) + placed.Length;
+            }
+
+            wrapped.Append('\n');
+            column = 0;
+        }
+
+        return wrapped.ToString(0, wrapped.Length - 1);
+    }
+
     // EtcdHa's scripts use 0x1E and 0x1F as field separators. U+FEFF is the byte order mark.
     private static bool IsTerminalControl(char c)
         => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
@@ -61,6 +85,10 @@ internal static partial class TerminalText
 
     [GeneratedRegex(@"^ +(\$\w+ |[A-Z][a-z]+-Etcd)")]
     private static partial Regex IndentedCommand();
+
+    // The start of a command with arguments, and the spaces before it.
+    [GeneratedRegex(@" *(\$\w+ [=|]|\b[A-Z][a-z]+-[A-Z]\w+ (['""]|-LiteralPath ))")]
+    private static partial Regex Command();
 
     // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.
     [GeneratedRegex(" *(('[^']*')+[^ ]*|\"(`.|[^\"`])*\"[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]

@@ -46,7 +46,7 @@ Describe 'The documented procedure' {
             $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency -Quiet | Should -BeTrue
         }
 
-        It 'shows as a plan what will change, and writes it to a file without a secret' {
+        It 'shows as a plan what will change, without a secret' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging -WarningAction SilentlyContinue
             $plan.IsEmpty | Should -BeFalse
             $plan.Steps.Number | Should -Be (1..$plan.Steps.Count)
@@ -190,7 +190,7 @@ Describe 'The documented procedure' {
             $run = $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -WarningAction SilentlyContinue
             $run.Outcome | Should -Be 'Completed'
             ($topology | Get-EtcdPlan -StagingPath $staging).IsEmpty | Should -BeTrue
-            ($topology | Get-EtcdRunJournal -Newest 1).Member.Name | Should -Contain $third
+            ($topology | Get-EtcdRunJournal -Newest 1).Journals.Member.Name | Should -Contain $third
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public RunEvents Events { get; init; } = RunEvents.Silent;
 
+    /// <summary>The warnings from the topology's validation. The prompt repeats them, because they may have scrolled away.</summary>
+    public IReadOnlyList<string> TopologyWarnings { get; init; } = [];
+
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>
@@ -116,10 +119,24 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
         CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumAction step = EtcdQuorumAction.Restart)
-        => quorumGuard.RollAsync(
-            members, disrupt, Events.HostFailed,
+    {
+        foreach (EtcdMember member in members)
+        {
+            Events.Progress(member, "Waiting for its turn");
+        }
+
+        return quorumGuard.RollAsync(
+            members, DisruptAsync, Events.HostFailed,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
             cancellationToken, areCutOff, step);
+
+        async Task DisruptAsync(EtcdMember member, CancellationToken token)
+        {
+            Events.Progress(member, step == EtcdQuorumAction.Restart ? "Restarting" : "Stopping");
+            await disrupt(member, token);
+            Events.Progress(member, "Done");
+        }
+    }
 
     /// <summary>Inspects the hosts of the members in <paramref name="request"/> in parallel.</summary>
     /// <returns>One result per host, in the order of the members. A host whose inspection failed has no result.</returns>

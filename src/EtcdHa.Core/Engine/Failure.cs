@@ -9,8 +9,8 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
         ? Error.Message : $"{Member.Name}: {Error.Message}";
 
     public EtcdOperationError ToError() => Error is EtcdHaException own
-        ? new(own.ErrorId, Message, own.RecommendedAction)
-        : new(EtcdOperationError.Unexpected, Message, "");
+        ? new(own.ErrorId, Message, own.RecommendedAction) { Member = Member?.Name }
+        : new(EtcdOperationError.Unexpected, Message, "") { Member = Member?.Name };
 }
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Engine;
 
@@ -11,7 +10,7 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
 {
     // A window of 30 lines also needs room for the caption, the question and the choices.
     private const int MaxLines = 25;
-    private const int MaxWarningLines = 9;
+    private const int MinPhaseLines = 5;
     private const string Indent = "      ";
 
     /// <param name="warnings">The warnings that the procedure has reported. They may have scrolled out of the window.</param>
@@ -26,9 +25,10 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
             .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks,
         ];
 
-        IEnumerable<string> all = TopologyRules.Validate(context.Topology).Warnings.Concat(warnings).Concat(plan.Warnings).Distinct();
+        IEnumerable<string> all = context.TopologyWarnings.Concat(warnings).Concat(plan.Warnings).Distinct();
         string[] top = [.. Wrap(head), ""];
-        string[] end = ["", .. Wrap(notes), .. WarningLines([.. all]), .. Wrap(risks)];
+        int room = MaxLines - MinPhaseLines - top.Length - Wrap([.. notes, .. risks]).Length - 1;
+        string[] end = ["", .. Wrap(notes), .. WarningLines([.. all], Math.Max(room, 2)), .. Wrap(risks)];
         string[] brief = [.. top, .. Middle(plan, MaxLines - top.Length - end.Length), .. end];
         return new(string.Join('\n', full).TrimEnd() + "\n", string.Join('\n', brief).TrimEnd() + "\n", plan.IsRoutine);
     }
@@ -68,22 +68,18 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
         return [.. details.Take(room - onlyIds.Length), .. onlyIds];
     }
 
-    private static List<string> WarningLines(string[] warnings)
+    // Shortens the longest warnings first, so that every warning is shown if there is a line for each.
+    private static IEnumerable<string> WarningLines(string[] warnings, int room)
     {
-        List<string> lines = [];
-        for (int i = 0; i < warnings.Length; i++)
-        {
-            string[] next = Wrap([$"Warning: {warnings[i].Split('\n')[0]}"]);
-            if (i > 0 && lines.Count + next.Length > MaxWarningLines)
-            {
-                lines.Add($"Warning: {warnings.Length - i} more. Scroll up, or run the command with -WhatIf.");
-                break;
-            }
+        string[][] wrapped = [.. warnings.Select(warning => Wrap([$"Warning: {warning.Split('\n')[0]}"]))];
+        int most = Enumerable.Range(1, room).LastOrDefault(limit => wrapped.Sum(lines => Math.Min(lines.Length, limit)) <= room, 1);
+        IEnumerable<string> shortened = wrapped.SelectMany(
+            lines => lines.Length <= most ? lines : [.. lines[..(most - 1)], Cut(lines[most - 1])]);
+        return warnings.Length <= room
+            ? shortened
+            : shortened.Take(room - 1).Append($"Warning: {warnings.Length - room + 1} more. Scroll up to read them.");
 
-            lines.AddRange(next);
-        }
-
-        return lines;
+        static string Cut(string line) => line[..Math.Max(line.LastIndexOf(' '), 0)] + " ...";
     }
 
     private static string[] Wrap(IEnumerable<string> texts)

@@ -82,6 +82,9 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     /// <summary>Whether the procedure needs to write the staging folder. If false, the folder may be missing or read-only.</summary>
     public virtual bool WritesStagingFolder => true;
 
+    /// <summary>Whether the procedure may use or overwrite generated files in the staging folder. It then refuses edited ones.</summary>
+    public virtual bool UsesGeneratedFiles => WritesStagingFolder;
+
     protected ClusterContext Context => context;
 
     /// <summary>The quorum guard that all steps of this cluster operation share.</summary>

@@ -22,7 +22,7 @@ internal static class ProcedureText
     /// how to continue.
     /// </summary>
     public static string Failure(EtcdOperation operation)
-        => string.Join('\n', operation.Errors.Select(WithoutOutcome).Append(operation.Outcome switch
+        => string.Join('\n', SameCause.Merge(operation.Errors, error => error.Member, WithoutOutcome).Append(operation.Outcome switch
         {
             EtcdRunOutcome.Refused => NothingChanged,
             EtcdRunOutcome.Failed => $"{Progress(operation.Phases)} {State(operation.Quorum)} "

@@ -11,6 +11,9 @@ internal record RunEvents
     public Action<string> Verbose { get; init; } = _ => { };
     public Action<string> Warning { get; init; } = _ => { };
 
+    /// <summary>Receives a message that the operator should read, and that is no warning.</summary>
+    public Action<string> Notice { get; init; } = _ => { };
+
     /// <summary>A callback that receives progress text for one member. A null member means that the text applies to all members.</summary>
     public Action<EtcdMember?, string> Progress { get; init; } = (_, _) => { };
 

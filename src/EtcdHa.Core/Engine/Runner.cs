@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
@@ -130,7 +131,7 @@ internal sealed class Runner
         _details.Clear();
         _context.Events.Progress(null, "Inspecting the cluster");
         ProcedurePlan plan = null!;
-        if (!await TryAsync(async token => plan = await procedure.PlanAsync(token), cancellationToken))
+        if (!await TryAsync(CreateAsync, cancellationToken))
         {
             return null;
         }
@@ -148,6 +149,16 @@ internal sealed class Runner
 
         AddLeftOut(plan);
         return null;
+
+        async Task CreateAsync(CancellationToken token)
+        {
+            if (procedure.UsesGeneratedFiles)
+            {
+                StagedEdit.Refuse(_context.Topology, _context.StagingPath);
+            }
+
+            plan = await procedure.PlanAsync(token);
+        }
     }
 
     private Task LockAsync(Procedure procedure, ProcedurePlan plan, RunJournal journal, CancellationToken cancellationToken)

@@ -60,7 +60,7 @@ internal static partial class EtcdLog
 
         string Read(HostAnswer answer)
         {
-            IEnumerable<string> lines = answer.Values("etcd-log");
+            IEnumerable<string> lines = Lines(answer);
             if (maxAge is { } age && long.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out long now))
             {
                 lines = Since(lines, DateTimeOffset.FromUnixTimeSeconds(now) - age);
@@ -69,6 +69,28 @@ internal static partial class EtcdLog
             return LastErrors(lines, answer.Of(processes).Any(p => p.IsOf(topology, member)));
         }
     }
+
+    /// <summary>Returns the lines that <see cref="Query"/> has read, oldest first.</summary>
+    public static IEnumerable<string> Lines(HostAnswer answer) => answer.Values("etcd-log");
+
+    /// <summary>Finds the last error with which etcd rejected its command line; null if there is none.</summary>
+    /// <returns>The flag as a manifest has it, or an empty text if etcd names no flag; and the error.</returns>
+    public static (string Flag, string Error)? RejectedFlag(IEnumerable<string> lines)
+    {
+        string? error = WholeLines(lines).Select(line => Parse(line).Text)
+            .LastOrDefault(text => FlagError().IsMatch(text) || InvalidFlags().IsMatch(text));
+        if (error is null)
+        {
+            return null;
+        }
+
+        Match named = NamedFlag().Match(error);
+        return (named.Success ? $"--{named.Groups["flag"].Value}={named.Groups["value"].Value}" : "", RemoteText.Clean(error).TrimEnd('.'));
+    }
+
+    /// <summary>Returns the port that was in use, according to messages from <see cref="LastErrors"/>; null if there is none.</summary>
+    public static int? BusyPort(string errors)
+        => AddressInUse().Match(errors) is { Success: true } match ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Returns a query for whether the member's etcd panics on its data.</summary>
     public static HostQuery<bool> DamageQuery(EtcdTopology topology, EtcdMember member)
@@ -176,6 +198,16 @@ internal static partial class EtcdLog
     // text.
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
+
+    // Matches the error for flags that can be parsed but are invalid together (etcdmain/etcd.go).
+    [GeneratedRegex("^(failed to verify|error verifying) flags")]
+    private static partial Regex InvalidFlags();
+
+    [GeneratedRegex(@"^(flag [a-z ]+: |invalid (boolean )?value ""(?<value>[^""]*)"" for (flag )?)-+(?<flag>[\w.-]+)")]
+    private static partial Regex NamedFlag();
+
+    [GeneratedRegex(@":([0-9]{1,5}): bind: address already in use")]
+    private static partial Regex AddressInUse();
 
     // Matches the line with which the Go runtime reports a crash. A stack trace follows it.
     [GeneratedRegex("^(panic|fatal error): ")]

@@ -104,6 +104,9 @@ internal sealed record HostEtcd(
 
     private ParsedManifest Parsed => Manifests.GetValue(this, Parse);
 
+    /// <summary>Whether the manifest of a new cluster is in place, but etcd has never run. Replacing it disturbs nothing.</summary>
+    public bool HasNeverStarted(EtcdTopology topology) => HasExited && Data.Owner == EtcdDataOwner.None && topology.ClusterId is null;
+
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);

@@ -104,7 +104,7 @@ internal static class StagedTopology
     public static void Write(EtcdTopology topology, string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
-        folder.Files.WriteText(folder.TopologyPath, Text(topology));
+        folder.WriteGenerated(folder.TopologyPath, Text(topology));
     }
 
     public static EtcdTopology? Find(string stagingPath)

@@ -148,8 +148,23 @@ internal sealed class StagingFolder
     /// Writes a member's kubeadm configuration to the staging folder. An existing file is left unchanged if it differs from the new content
     /// only in etcd's <c>initial-cluster-state</c> argument.
     /// </summary>
-    public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(
+    public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => WriteGenerated(
         KubeadmConfigPath(member), ReadKubeadmConfig(member) is { } old && InitialClusterState.AreEquivalent(content, old) ? old : content);
+
+    /// <summary>Writes a file that is generated from the topology, and a hidden copy that later shows whether it was edited.</summary>
+    public EtcdChange WriteGenerated(string path, string content)
+    {
+        // After an interruption between the two writes, the file still matches the topology, and so does not count as edited.
+        EtcdChange change = Files.WriteText(path, content);
+        Files.WriteText(OriginalOf(path), content);
+        return change;
+    }
+
+    /// <summary>Returns the text that <see cref="WriteGenerated"/> last wrote to a file; null if it has never written the file.</summary>
+    public string? ReadOriginal(string path) => Files.ReadText(OriginalOf(path));
+
+    /// <summary>Deletes a generated file and its hidden copy. Returns the deleted paths.</summary>
+    public IReadOnlyList<string> DeleteGenerated(string path) => [.. Files.Delete(path), .. Files.Delete(OriginalOf(path))];
 
     public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
 
@@ -240,7 +255,7 @@ internal sealed class StagingFolder
                 RemoveFrom(folder, removed, remaining);
             }
 
-            removed.AddRange(Files.Delete(TopologyPath));
+            removed.AddRange(DeleteGenerated(TopologyPath));
             removed.AddRange(Files.Delete(DowngradePath));
             removed.AddRange(Files.Delete(RecordPath));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
@@ -279,10 +294,13 @@ internal sealed class StagingFolder
     private void RemoveFrom(string folder, List<string> removed, List<string> remaining)
     {
         bool holdsCa = folder == Join(Path, CertificatesName);
-        IEnumerable<string> files = CertificateFileNames().Prepend(ManifestName).Prepend(KubeadmConfigName)
-            .Select(name => Join(folder, name));
+        IEnumerable<string> certificates = CertificateFileNames().Select(name => Join(folder, name))
+            .Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []);
         string[] gone =
-            [.. files.Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
+        [
+            .. DeleteGenerated(Join(folder, KubeadmConfigName)), .. DeleteGenerated(Join(folder, ManifestName)),
+            .. certificates.SelectMany(Files.Delete),
+        ];
         if (gone.Length > 0)
         {
             // List subfolders before their parents. Folders are deleted in this order, and only an empty folder can be deleted.
@@ -307,6 +325,9 @@ internal sealed class StagingFolder
 
     private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName)
         .SelectMany(name => Extensions.Select(extension => $"{CertificatesName}/{name}{extension}"));
+
+    private static string OriginalOf(string path)
+        => Join(System.IO.Path.GetDirectoryName(path)!, $".{System.IO.Path.GetFileName(path)}.orig");
 
     private static string Join(string folder, string name) => System.IO.Path.Combine([folder, .. name.Split('/')]);
 

@@ -18,6 +18,9 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public string? StagingPath { get; init; }
 
+    /// <summary>The members of the topology that were not selected for the check. Empty if the check covers the whole cluster.</summary>
+    public IReadOnlyList<string> UncheckedMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
     /// <summary>
     /// The host from which the health check connected to etcd, as <c>user@host[:port]</c>. Null if the check connected directly from the
     /// workstation.

@@ -14,4 +14,11 @@ public abstract record EtcdMemberResult : ICompactJson
 
     /// <summary>The absolute path of the staging folder on the workstation. Null if the cmdlet needs no staging folder.</summary>
     public string? StagingPath { get; init; }
+
+    /// <summary>
+    /// The members that have no result, because this step of the guide or an earlier one in the pipeline failed for them. The next cmdlet
+    /// reads this property, so that it does not report success without them.
+    /// </summary>
+    public IReadOnlyList<EtcdFailedMember> FailedMembers { get; init => field = IndexedList.Of(value); }
+        = IndexedList.Empty<EtcdFailedMember>();
 }

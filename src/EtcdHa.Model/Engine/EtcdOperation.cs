@@ -64,6 +64,9 @@ public sealed record EtcdOperation : ICompactJson
 /// <param name="RecommendedAction">What to do next; empty for an unexpected error.</param>
 public sealed record EtcdOperationError(string ErrorId, string Message, string RecommendedAction) : ICompactJson
 {
+    /// <summary>The name of the member whose host failed; null if the error does not concern a single member.</summary>
+    public string? Member { get; init; }
+
     /// <summary>The <see cref="ErrorId"/> of an exception that is not an <see cref="EtcdHaException"/>.</summary>
     public const string Unexpected = "UnexpectedError";
 

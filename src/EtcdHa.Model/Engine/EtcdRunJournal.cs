@@ -9,7 +9,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The topology of the cluster; null if unknown.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>The member whose host has this journal; null for the workstation's journal.</summary>
+    /// <summary>The member whose host has this journal; null for the workstation's journal, and for a run on several hosts.</summary>
     public EtcdMember? Member { get; init; }
 
     /// <summary>
@@ -18,7 +18,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// </summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The host that has this journal; null for the workstation's journal.</summary>
+    /// <summary>The host that has this journal; null for the workstation's journal, and for a run on several hosts.</summary>
     public string? HostName { get; init; }
 
     /// <summary>The user who started the cmdlet, as <c>user@workstation</c>.</summary>
@@ -58,6 +58,12 @@ public sealed record EtcdRunJournal : ICompactJson
 
     /// <summary>The steps that the cmdlet started, as recorded in the journal, oldest first.</summary>
     public required IReadOnlyList<EtcdRunJournalStep> Steps { get; init => field = IndexedList.Of(value); }
+
+    /// <summary>
+    /// The run's entries in the journals of the workstation and of each host. Empty if this object is such an entry. The state and the
+    /// steps of a run are those of the entry that is furthest from completion.
+    /// </summary>
+    public IReadOnlyList<EtcdRunJournal> Journals { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdRunJournal>();
 
     /// <summary>The action that was in progress when the cmdlet failed or was interrupted; null if there is no such action.</summary>
     public EtcdRunJournalStep? StepInFlight

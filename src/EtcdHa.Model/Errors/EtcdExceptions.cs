@@ -68,6 +68,9 @@ public sealed class EtcdSshHostKeyException(Exception? cause, EtcdError errorId,
 {
     /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshHostKeyException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
+
+    /// <summary>The line that would add an unknown key to known_hosts. Null for all other errors, such as a changed key.</summary>
+    public string? KnownHostsLine { get; init; }
 }
 
 /// <summary>The host rejected every authentication method that was tried.</summary>

@@ -6,6 +6,9 @@ public enum EtcdFindingId
     /// <summary>The cluster has not been installed, or its installation was interrupted before it had a quorum.</summary>
     NotInstalled,
 
+    /// <summary>The manifests of a new cluster are installed, but etcd has never started on these hosts.</summary>
+    NeverStarted,
+
     /// <summary>The topology or the staging folder is missing information that the hosts have, or is older than the hosts.</summary>
     LocalStateStale,
 

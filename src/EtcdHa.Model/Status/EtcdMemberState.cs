@@ -21,15 +21,11 @@ public enum EtcdMemberState
     /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>
     Stopped,
 
-    /// <summary>
-    /// The member has not finished joining the cluster: it is in etcd's member list, but its host is not configured to start etcd.
-    /// </summary>
+    /// <summary>The member belongs to a new cluster or is joining one, but its host is not configured to start etcd yet.</summary>
     NotStarted,
 
-    /// <summary>
-    /// The member has not finished joining the cluster. Its host is configured to run etcd, but etcd has never started successfully.
-    /// </summary>
-    JoinFailed,
+    /// <summary>The member's host is configured to run etcd, but etcd has never started successfully.</summary>
+    StartFailed,
 
     /// <summary>The member has its data but is unhealthy.</summary>
     Down,

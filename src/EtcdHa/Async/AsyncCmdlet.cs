@@ -15,9 +15,6 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _work = new();
 
-    /// <summary>Runs <c>BeginProcessingAsync</c>.</summary>
-    protected override void BeginProcessing() => Run(BeginProcessingAsync);
-
     /// <summary>
     /// Runs <c>ProcessRecordAsync</c>. A derived cmdlet that only collects pipeline input can override this method without calling the base
     /// method.
@@ -51,9 +48,6 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Cancels the cmdlet's asynchronous code. This method may be called more than once.</summary>
     protected virtual void Dispose(bool disposing) => _ = _work.CancelAsync();
 
-    /// <summary>Runs before the first input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
-    private protected virtual Task BeginProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <summary>Runs for each input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
     private protected virtual Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -66,6 +60,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// </summary>
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
+
+    /// <summary>Lets the cmdlet keep an output object, to write it later. Called on any thread.</summary>
+    internal virtual bool TryHold(object? output) => false;
 
     // Prompts the user for a secret. Returns null if the PowerShell session is not interactive. In such a session, Host.UI is null or the
     // prompt throws an exception, and this method handles both cases.
@@ -81,9 +78,30 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
             user.Write(question + ": ");
             return user.ReadLineAsSecureString();
         }
-        catch (Exception e) when (e is HostException or NotSupportedException or NotImplementedException or InvalidOperationException)
+        catch (Exception e) when (MeansNoPrompt(e))
         {
             return null;
+        }
+    }
+
+    // ShouldContinue would make Yes the default answer.
+    internal bool Ask(string caption, string question)
+    {
+        // If the console's input is redirected, the prompt would take the next line of a script as its answer.
+        bool isUnattended = (Host?.Name == "ConsoleHost" && Console.IsInputRedirected)
+            || (MyInvocation.BoundParameters.TryGetValue("Confirm", out object? confirm) && !LanguagePrimitives.IsTrue(confirm));
+        if (isUnattended || IsWhatIf || Host?.UI is not { } user)
+        {
+            return false;
+        }
+
+        try
+        {
+            return user.PromptForChoice(caption, TerminalText.Sanitize(question), [new("&Yes"), new("&No")], defaultChoice: 1) == 0;
+        }
+        catch (Exception e) when (MeansNoPrompt(e))
+        {
+            return false;
         }
     }
 
@@ -110,6 +128,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
             return $"{e.ErrorRecord}";
         }
     }
+
+    private static bool MeansNoPrompt(Exception e)
+        => e is HostException or NotSupportedException or NotImplementedException or InvalidOperationException;
 
     private void Run(Func<IPipeline, CancellationToken, Task> work) => new PipelinePump(this, _work, _stop.Token).Run(work);
 }

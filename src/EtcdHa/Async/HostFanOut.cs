@@ -24,6 +24,7 @@ internal static class HostFanOut
     {
         var progress = new HostProgress(pipeline, activity, items.Count, TimeProvider.System, unit);
         var rows = new OrderedRows(pipeline, items.Count);
+        var errors = new HostErrors(pipeline);
         var options = new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken };
         try
         {
@@ -47,7 +48,7 @@ internal static class HostFanOut
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)
                     {
-                        pipeline.WriteError(ErrorRecords.From(error, name(item), name(item)));
+                        errors.Write(error, name(item), name(item));
                     }
                 }
                 finally

@@ -39,6 +39,10 @@ internal interface IPipeline
     /// <inheritdoc cref="Cmdlet.WriteInformation(InformationRecord)"/>
     void WriteInformation(InformationRecord record);
 
+    /// <summary>Shows a message, as Write-Host does.</summary>
+    void WriteHost(string text, string source)
+        => WriteInformation(new(new HostInformationMessage { Message = TerminalText.Sanitize(text) }, source) { Tags = { "PSHOST" } });
+
     /// <summary>
     /// Shows or updates a PowerShell progress bar. Progress bars that are still shown when the cmdlet ends are closed automatically.
     /// </summary>
@@ -50,6 +54,9 @@ internal interface IPipeline
 
     /// <summary>Calls ShouldProcess on the pipeline thread with a custom description, question and caption.</summary>
     Task<bool> ShouldProcessAsync(string description, string question, string caption);
+
+    /// <summary>Asks a yes-or-no question. Returns false if the session cannot ask, and with -WhatIf or -Confirm:$false.</summary>
+    Task<bool> AskAsync(string caption, string question);
 
     /// <summary>Prompts the user for a secret, without echoing the input. The prompt runs on PowerShell's pipeline thread.</summary>
     /// <param name="question">The text of the prompt, without a trailing colon.</param>

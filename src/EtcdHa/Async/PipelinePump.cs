@@ -77,7 +77,13 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
     }
 
-    public void WriteObject(object? value) => Post(() => cmdlet.WriteObject(value));
+    public void WriteObject(object? value)
+    {
+        if (!cmdlet.TryHold(value))
+        {
+            Post(() => cmdlet.WriteObject(value));
+        }
+    }
 
     public void WriteFile(string path) => Post(() => FilePaths.Write(cmdlet, path));
 
@@ -115,6 +121,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => InvokeOnPipelineThread(() => cmdlet.ConfirmChange(description, question, caption));
+
+    public Task<bool> AskAsync(string caption, string question) => InvokeOnPipelineThread(() => cmdlet.Ask(caption, question));
 
     public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
 

@@ -49,8 +49,11 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     /// Wraps an error in the exception that PowerShell expects from an argument transformation. The error's recommended action is appended
     /// to the message, because PowerShell would not show it otherwise.
     /// </summary>
-    internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
-        cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);
+    internal static ArgumentTransformationMetadataException Refusal(Exception cause)
+    {
+        string message = cause.Message.EndsWith('?') ? cause.Message : cause.Message.TrimEnd('.') + ".";
+        return new(cause is EtcdHaException own ? $"{message} {own.RecommendedAction}" : cause.Message, cause);
+    }
 
     // Checks whether a hashtable of cmdlet arguments lacks a value for a mandatory parameter. Without this check, PowerShell would prompt
     // for the missing value when the cmdlet is called.

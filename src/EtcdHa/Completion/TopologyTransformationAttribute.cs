@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
@@ -10,6 +11,10 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
 {
+    // PowerShell would put "Cannot process argument transformation" before the error of an invalid file, and drop its error ID. Such a file
+    // is therefore converted to a placeholder, and the cmdlet reports the error.
+    private static readonly ConditionalWeakTable<EtcdTopology, EtcdHaException> Invalid = [];
+
     /// <summary>Whether the parameter rejects a piped result object that describes a single member instead of a whole cluster.</summary>
     public bool RefusesMemberResults { get; set; }
 
@@ -31,8 +36,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// Converts a cmdlet argument to a topology. If the argument is a path (a string or FileInfo), the topology is read from that file. An
     /// argument of any other type is left for PowerShell to convert.
     /// </summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The file does not contain a topology, or the argument is a deserialized
-    /// object, such as the output of a job or a remote session.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The argument is a deserialized object.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         try
@@ -43,6 +47,27 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         {
             throw MadeByAttribute.Refusal(e);
         }
+    }
+
+    /// <summary>Throws the error of the file from which a parameter's value was read, if that file is invalid.</summary>
+    internal static void RequireValid(EtcdTopology? topology)
+    {
+        if (topology is not null && Invalid.TryGetValue(topology, out EtcdHaException? error))
+        {
+            throw error;
+        }
+    }
+
+    /// <exception cref="EtcdTopologyException">The file is unreadable or invalid.</exception>
+    internal static EtcdTopology Read(string file, Action<string> warn)
+    {
+        ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
+        foreach (string warning in validated.Warnings)
+        {
+            warn($"{file}: {warning}");
+        }
+
+        return validated.Topology;
     }
 
     private object? Converted(EngineIntrinsics engine, object? inputData)
@@ -90,17 +115,20 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     private static EtcdTopology Read(EngineIntrinsics engine, string path)
     {
         string file = engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path);
-        ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
 
         // An attribute has no warning stream, and cannot see -WarningAction, so it checks the preference variable itself.
         object? variable = engine.SessionState.PSVariable.GetValue("WarningPreference");
         bool isSilent = LanguagePrimitives.TryConvertTo(variable, out ActionPreference preference)
             && preference is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
-        foreach (string warning in isSilent ? [] : validated.Warnings)
+        try
         {
-            engine.Host.UI.WriteWarningLine($"{file}: {warning}");
+            return Read(file, isSilent ? _ => { } : engine.Host.UI.WriteWarningLine);
         }
-
-        return validated.Topology;
+        catch (EtcdHaException e)
+        {
+            var placeholder = new EtcdTopology { Name = file, Members = [], KubernetesVersion = "" };
+            Invalid.Add(placeholder, e);
+            return placeholder;
+        }
     }
 }

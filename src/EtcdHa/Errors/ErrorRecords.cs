@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.ExceptionServices;
 using EtcdHa.Core.Engine;
 
@@ -12,6 +11,11 @@ internal static class ErrorRecords
     /// workstation.
     /// </summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
+
+    private const int MinimumWidth = 60;
+
+    // PowerShell prints the cmdlet's name before the message, and a label before the recommended action.
+    private const int LabelWidth = 33;
 
     /// <summary>
     /// The PowerShell error category for each error ID that concerns a file, a folder or a plan. For all other error IDs, the exception
@@ -37,6 +41,8 @@ internal static class ErrorRecords
             [EtcdError.SnapshotAuthEnabled] = ErrorCategory.PermissionDenied,
             [EtcdError.SnapshotInvalid] = ErrorCategory.InvalidData,
             [EtcdError.SnapshotDecryptionFailed] = ErrorCategory.InvalidData,
+            [EtcdError.StagedEditUnsupported] = ErrorCategory.InvalidData,
+            [EtcdError.StagedFileEdited] = ErrorCategory.InvalidData,
             [EtcdError.StagingAccessDenied] = ErrorCategory.PermissionDenied,
             [EtcdError.StagingAccessFailed] = ErrorCategory.InvalidData,
             [EtcdError.StagingCaKeyMissing] = ErrorCategory.ObjectNotFound,
@@ -88,37 +94,38 @@ internal static class ErrorRecords
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";
-            IEnumerable<string> actions = failed.Operation.Errors.Skip(1).Select(error => error.RecommendedAction)
-                .Prepend(record.ErrorDetails.RecommendedAction).Where(action => action.Length > 0).Distinct();
+            IEnumerable<string> actions = SameCause.Group(failed.Operation.Errors, error => error.Member, error => error.Message)
+                .Skip(1).Select(same => same.First().RecommendedAction)
+                .Prepend(ActionOf(failed.Cause.Error)).Where(action => action.Length > 0).Distinct();
             record.ErrorDetails = Details(message, string.Join('\n', actions));
             return record;
         }
 
-        return exception is EtcdHaException own
-            ? Record(own, own.ErrorId, Category(own), own.Subject ?? target, place, own.RecommendedAction)
-            : Record(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target, place, string.Format(
-                CultureInfo.InvariantCulture,
-                "The cause is a bug in EtcdHa or a problem on this computer (exception type {0}). "
-                    + "Run Get-Error to see where the error occurred.",
-                exception.GetType().FullName));
-    }
-
-    private static ErrorRecord Record(
-        Exception exception, string id, ErrorCategory category, object? target, string? place, string recommendedAction)
-    {
         bool namesPlace = place is null || exception.Message.Contains(place, StringComparison.OrdinalIgnoreCase);
-        return new ErrorRecord(exception, id, category, target)
-        {
-            ErrorDetails = Details(namesPlace ? exception.Message : $"{place}: {exception.Message}", recommendedAction),
-        };
+        ErrorRecord created = exception is EtcdHaException own
+            ? new(own, own.ErrorId, Category(own), own.Subject ?? target)
+            : new(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target);
+        created.ErrorDetails = Details(namesPlace ? exception.Message : $"{place}: {exception.Message}", ActionOf(exception));
+        return created;
     }
 
-    // PowerShell displays the recommended action of an error only since version 7.5. In version 7.4, it must be part of the message.
+    private static string ActionOf(Exception exception) => (exception as EtcdHaException)?.RecommendedAction
+        ?? $"The cause is a bug in EtcdHa or a problem on this computer (exception type {exception.GetType().FullName}). "
+            + "Run Get-Error to see where the error occurred.";
+
     private static ErrorDetails Details(string message, string action)
-        => new(typeof(PSObject).Assembly.GetName().Version >= new Version(7, 5) ? message : $"{message}\n{action}".TrimEnd())
+    {
+        // A terminal would break long lines inside words and paths. Logs and hosts without a terminal get the text as it is.
+        if (!Console.IsOutputRedirected && !Console.IsErrorRedirected && Console.WindowWidth is >= MinimumWidth and int width)
         {
-            RecommendedAction = action,
-        };
+            message = TerminalText.WrapProse(message, width - 1, LabelWidth);
+            action = TerminalText.WrapProse(action, width - 1, LabelWidth);
+        }
+
+        // PowerShell displays the recommended action only since version 7.5.
+        bool showsAction = typeof(PSObject).Assembly.GetName().Version >= new Version(7, 5);
+        return new(showsAction ? message : $"{message}\n{action}".TrimEnd()) { RecommendedAction = action };
+    }
 
     private static ErrorCategory Category(EtcdHaException exception) => exception switch
     {

@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Completion;
 
 namespace EtcdHa.Errors;
 
@@ -32,6 +33,10 @@ internal static class ErrorScopes
             cmdlet.Terminate(ErrorRecords.From(e, target, place));
         }
     }
+
+    /// <summary>Ends the command if the file that was given as its topology is invalid.</summary>
+    public static void RequireValid(this Cmdlet cmdlet, EtcdTopology? topology)
+        => cmdlet.Require(null, () => TopologyTransformationAttribute.RequireValid(topology));
 
     /// <summary>
     /// Runs an action. An EtcdHa exception from the action is reported as a non-terminating error, so that the cmdlet continues.

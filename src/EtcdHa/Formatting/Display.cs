@@ -36,8 +36,12 @@ public static class Display
     /// <summary>Returns the number of items in a collection, for display in a table.</summary>
     public static int Count(ICollection items) => items.Count;
 
-    /// <summary>Returns where a journal is stored: the name of a member, the name of a host, or the word <c>workstation</c>.</summary>
-    public static string Where(EtcdRunJournal run) => run.Member?.Name ?? run.HostName ?? "workstation";
+    /// <summary>Returns where a run is recorded: the names of members or hosts, or the word <c>workstation</c>.</summary>
+    public static string Where(EtcdRunJournal run)
+    {
+        string[] hosts = [.. run.Journals.DefaultIfEmpty(run).Select(entry => entry.Member?.Name ?? entry.HostName).OfType<string>()];
+        return hosts.Length == 0 ? "workstation" : string.Join(", ", hosts);
+    }
 
     /// <summary>
     /// Returns where a certificate was found: the name of a member, the name of a control plane host, or the word <c>workstation</c>.

@@ -27,6 +27,12 @@ internal static class SessionTypes
         (typeof(EtcdExternalConfig), "Endpoint", nameof(EtcdExternalConfig.Endpoints)),
     ];
 
+    private static readonly Type[] ListItems =
+    [
+        typeof(string), typeof(EtcdNameValue), typeof(EtcdEnvironmentVariable), typeof(EtcdPatch), typeof(EtcdMember),
+        typeof(EtcdSshTarget),
+    ];
+
     /// <summary>Registers the module's extended type data, such as alias properties, in the current PowerShell runspace.</summary>
     /// <remarks>
     /// The data is added in code, because a .ps1xml types file would fail to load if the module had already been imported from another
@@ -47,6 +53,12 @@ internal static class SessionTypes
         {
             types.TryAdd(type.FullName!, new TypeData(type));
             types[type.FullName!].Members.Add(former, new AliasPropertyData(former, name) { IsHidden = true });
+        }
+
+        foreach (Type item in ListItems)
+        {
+            Type list = typeof(IReadOnlyList<>).MakeGenericType(item);
+            types[list.FullName!] = new(list.FullName) { TypeConverter = typeof(ListConverter<>).MakeGenericType(item) };
         }
 
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);

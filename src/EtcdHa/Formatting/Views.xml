@@ -282,7 +282,7 @@
     <Column As="Joined" Optional="true">Problems</Column>
   </List>
   <Table Type="EtcdRunJournal" Wrap="true">
-    <Column Row="Where">Member</Column>
+    <Column Row="Where">Journals</Column>
     <Column Tone="true">State</Column>
     <Column As="Moment">StartedAt</Column>
     <Column>Owner</Column>

@@ -162,7 +162,6 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Runs Install-EtcdCluster with the plan's topology. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.</summary>
-    /// <param name="atPrompt">Runs while the operator would read the plan.</param>
     public Task<EtcdOperation> RunAsync(
         EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, Action? atPrompt = null,
         CancellationToken cancellationToken = default)

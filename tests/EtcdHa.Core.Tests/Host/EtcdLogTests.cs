@@ -72,5 +72,17 @@ public sealed class EtcdLogTests
         Assert.Equal(newer, EtcdLog.Since([.. older, .. newer], new DateTimeOffset(2026, 11, 26, 15, 14, 43, TimeSpan.Zero)));
     }
 
+    [Theory]
+    [InlineData("flag provided but not defined: -quota-backend-byte", "--quota-backend-byte=")]
+    [InlineData("invalid value \"8GB\" for flag -quota-backend-bytes: parse error", "--quota-backend-bytes=8GB")]
+    [InlineData("invalid boolean value \"yes\" for -enable-pprof: parse error", "--enable-pprof=yes")]
+    [InlineData("""{"level":"warn","msg":"failed to verify flags","error":"--election-timeout[100ms] is too short"}""", "")]
+    public void A_rejected_flag_is_found_before_the_usage_text(string line, string flag)
+        => Assert.Equal(flag, EtcdLog.RejectedFlag([line, "Usage:", "  etcd [flags]"])?.Flag);
+
+    [Fact]
+    public void The_port_that_is_in_use_is_found_in_the_error()
+        => Assert.Equal(2380, EtcdLog.BusyPort("discovery failed: listen tcp [fd00::6]:2380: bind: address already in use"));
+
     private static string Of(params string[] lines) => EtcdLog.LastErrors(lines, isRunning: false);
 }

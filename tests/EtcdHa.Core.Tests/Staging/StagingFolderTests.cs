@@ -97,7 +97,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Equal(
             [
                 ".gitignore",
-                "infra0/kubeadmcfg.yaml",
+                "infra0/.kubeadmcfg.yaml.orig", "infra0/kubeadmcfg.yaml",
                 "infra0/pki/apiserver-etcd-client.crt", "infra0/pki/apiserver-etcd-client.key",
                 "infra0/pki/etcd/ca.crt",
                 "infra0/pki/etcd/healthcheck-client.crt", "infra0/pki/etcd/healthcheck-client.key",
@@ -118,7 +118,7 @@ public sealed class StagingFolderTests : IDisposable
         Assert.Equal(5, removed.Count);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.Contains(".key", StringComparison.Ordinal)));
         Assert.Equal([_staging.CaKeyPath], _staging.RemoveKeys(keepCaKey: false));
-        Assert.Equal(8, Files().Count);
+        Assert.Equal(9, Files().Count);
         Assert.Empty(_staging.RemoveKeys(keepCaKey: false));
     }
 

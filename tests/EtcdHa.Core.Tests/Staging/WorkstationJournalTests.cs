@@ -104,7 +104,7 @@ public sealed class WorkstationJournalTests
         cluster.Topology = (await cluster.RunAsync(plan)).Topology;
 
         EtcdRunJournal written = Assert.Single(WorkstationJournal.Read(cluster.StagingPath));
-        Assert.Equal((EtcdRunState.Completed, 4), (written.State, written.Steps.Count));
+        Assert.Equal((EtcdRunState.Completed, 6), (written.State, written.Steps.Count));
         Assert.All(written.Steps, s => Assert.True(s.Succeeded, s.ToString()));
         string text = await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken);
         Assert.DoesNotContain("PRIVATE KEY", text, StringComparison.Ordinal);

@@ -38,6 +38,12 @@ internal static class SampleOutput
             return new Dictionary<string, object?> { ["Topology"] = Topology, ["Member"] = new[] { Member.Name } }.AsReadOnly();
         }
 
+        // These lists contain the type that has them.
+        if (property.Name is nameof(EtcdMemberResult.FailedMembers) or nameof(EtcdRunJournal.Journals))
+        {
+            return Array.CreateInstance(type.GenericTypeArguments[0], 0);
+        }
+
         if (type.IsGenericType)
         {
             var list = Array.CreateInstance(type.GenericTypeArguments[0], 1);

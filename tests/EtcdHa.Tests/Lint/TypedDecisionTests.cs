@@ -16,9 +16,10 @@ public sealed partial class TypedDecisionTests
         ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir tells it in its message only; LC_ALL is C",
         ["EtcdHa.Core/Cluster/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "a text: etcdctl's, which ends some with a blank",
         ["EtcdHa.Core/Features/Preflight/CheckResult.cs: error.Message.StartsWith("] = "a text: the host is named once",
-        ["EtcdHa.Core/Features/Install/InstallPhase.cs: row.Finding.Contains("] = "a text: the path is named once",
+        ["EtcdHa.Core/Features/Install/InstallPreflight.cs: row.Finding.Contains("] = "a text: the path is named once",
         ["EtcdHa.Core/Engine/Failure.cs: Error.Message.Contains("] = "a text: the member is named once",
         ["EtcdHa.Core/Cluster/Quorum/QuorumGuard.cs: error.Message.Contains("] = "a text: the member is named once",
+        ["EtcdHa/Completion/MadeByAttribute.cs: cause.Message.EndsWith("] = "a text: a question gets no period",
         ["EtcdHa/Errors/ErrorRecords.cs: exception.Message.Contains("] = "a text: the host is named once",
     };
 

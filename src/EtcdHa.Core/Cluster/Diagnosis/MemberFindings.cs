@@ -32,6 +32,10 @@ internal static class MemberFindings
         => advice.Facts.DetailsOf(host.Member).HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
             && advice.IsAllowed(advice.Commands.InstallManifest(host.Member));
 
+    /// <summary>Returns what the operator must fix before a member that has never started can start; nothing if that is unknown.</summary>
+    public static Proposal[] FixStart(StatusFacts facts, EtcdMember member)
+        => facts.DetailsOf(member).StartFailure is { } cause ? [Proposals.Manual(cause.RecommendedAction, member)] : [];
+
     private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
     {
         (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
@@ -76,9 +80,17 @@ internal static class MemberFindings
             EtcdMemberState.Down when facts.DetailsOf(member).HasExitedWithEditedManifest
                 => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
-            EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed => Finding(
+            EtcdMemberState.NotStarted or EtcdMemberState.StartFailed when facts.IsUnstartedFounder(member) => Finding(
                 MemberNotJoined, status.Reason,
                 [
+                    .. FixStart(facts, member),
+                    commands.OnCluster("Finish the installation.", "Install-EtcdCluster", ClusterOperation.Install),
+                    .. Replace(advice, member, new Placeholder("address")).Select(p => p.If(HostIsGone, $"If {member} needs another host")),
+                ]),
+            EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.StartFailed => Finding(
+                MemberNotJoined, status.Reason,
+                [
+                    .. FixStart(facts, member),
                     .. facts.CanChange(member) ? Replace(advice, member, null, $"Finish adding {member} to the cluster.")
                         : OfUnreachable(advice, member),
                     Unwanted(advice, member),

@@ -111,7 +111,7 @@ internal static class MemberStatuses
             : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Healthy
             : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
-            : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
+            : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.StartFailed : EtcdMemberState.NotStarted)
             : host.DataIds is null || data is EtcdDataOwner.AnotherCluster
                 || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
                 || EtcdLog.ReportsDataLoss(log) ? EtcdMemberState.DataLost

@@ -31,6 +31,16 @@ internal static class QuorumFindings
         }
 
         Proposal install = advice.Commands.OnCluster("Install the cluster.", "Install-EtcdCluster", ClusterOperation.Install);
+        EtcdMember[] failed = [.. facts.Topology.Members.Where(member => facts.StatusOf(member).State == EtcdMemberState.StartFailed)];
+        if (failed.Length > 0)
+        {
+            IEnumerable<string> causes = SameCause.Merge(failed, member => member.Name, member => facts.StatusOf(member).Reason + ".");
+            return advice.Finding(
+                NeverStarted, Critical, null, $"the cluster is installed, but has never started: {string.Join(' ', causes)}",
+                failed.SelectMany(member => MemberFindings.FixStart(facts, member))
+                    .Append(install with { Description = "Finish the installation." }));
+        }
+
         string evidence = running.Length == 0 ? "the cluster is not installed"
             : $"the installation is unfinished: etcd runs on {Proposals.Names(running.Select(h => h.Member))}, but has never had a quorum";
         return facts.Cluster.Hosts.Count == facts.Topology.Members.Count

@@ -7,7 +7,7 @@ internal static class Runbooks
 {
     public static string For(EtcdFindingId id) => "about_EtcdHa_" + id switch
     {
-        NotInstalled or BootstrapEnabled => "Install",
+        NotInstalled or NeverStarted or BootstrapEnabled => "Install",
         LocalStateStale => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         ClusterDataLost => "DataLoss",

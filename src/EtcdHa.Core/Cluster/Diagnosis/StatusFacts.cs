@@ -28,6 +28,9 @@ internal sealed record HostDetails
     /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
     public string Log { get; init; } = "";
 
+    /// <summary>Why etcd does not start. Read only if the host has a manifest but neither a process nor data; null if unknown.</summary>
+    public EtcdHostException? StartFailure { get; init; }
+
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
 
@@ -245,10 +248,30 @@ internal sealed record StatusFacts
     /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>
     public bool CanChange(EtcdMember member) => AreHostsSkipped || (HostOf(member) is not null && !IsForeign(member));
 
-    public EtcdMemberStatus StatusOf(EtcdMember member) => MemberStatuses.Of(View, member, View.Find(member), DetailsOf(member).Log);
+    /// <summary>Checks whether a member is one of the first members, and has never joined a quorum. It has no data to lose.</summary>
+    public bool IsUnstartedFounder(EtcdMember member)
+        => (!Cluster.IsBootstrapped && RespondingClusterId is null) || View.Find(member) is { HasStarted: true, LacksClientUrl: true };
+
+    public EtcdMemberStatus StatusOf(EtcdMember member)
+    {
+        HostDetails details = DetailsOf(member);
+        EtcdMemberStatus status = MemberStatuses.Of(View, member, View.Find(member), details.Log);
+
+        if (IsUnstartedFounder(member) && status is { State: EtcdMemberState.DataLost, Data: EtcdDataOwner.None })
+        {
+            string log = details.Log.Length > 0 ? $" (etcd's log: {details.Log})" : "";
+            status = HostOf(member)!.Etcd.MayRun
+                ? status with { State = EtcdMemberState.StartFailed, Reason = $"etcd is installed on {member}, but has never started{log}" }
+                : status with { State = EtcdMemberState.NotStarted, Reason = "etcd is not installed" };
+        }
+
+        return status.State == EtcdMemberState.StartFailed && details.StartFailure is { } cause
+            ? status with { Reason = Advice.AsEvidence(cause.Message) }
+            : status;
+    }
 
     private static EtcdClusterMember EntryOf(EtcdQuorumMember member) => member.HasStarted
-        ? new(member.Id ?? "", member.Name, member.PeerUrls, [member.Health?.Endpoint ?? ""], member.IsLearner)
+        ? new(member.Id ?? "", member.Name, member.PeerUrls, member.LacksClientUrl ? [] : [member.Health?.Endpoint ?? ""], member.IsLearner)
         : new(member.Id ?? "", "", member.PeerUrls, [], member.IsLearner);
 
     private ClusterHistory FindHistory() => Cluster.History.With(Backups ?? [])

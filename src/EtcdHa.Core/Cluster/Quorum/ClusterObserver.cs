@@ -183,6 +183,7 @@ internal sealed class ClusterObserver(
             Id = entry?.Id ?? row.MemberId,
             Member = member,
             PeerUrls = entry?.PeerUrls ?? [],
+            LacksClientUrl = entry is { ClientUrls.Count: 0 },
             IsLearner = entry?.IsLearner ?? row.IsLearner ?? false,
             IsLeader = row.IsLeader == true && service == EtcdServingState.Serving,
             ServingState = service,

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.StaticPods;

@@ -32,7 +32,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
             Require(NextStartRule.Refusal);
         }
 
-        if (_seen?.IsEmpty != true && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
+        bool isUnused = _seen is not null && (_seen.IsEmpty || _seen.HasNeverStarted(target.Topology));
+        if (!isUnused && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.QueryAsync(_etcd, cancellationToken);
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)

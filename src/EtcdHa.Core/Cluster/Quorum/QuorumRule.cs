@@ -62,7 +62,8 @@ internal static class QuorumRule
         => view.Hosts.GetValueOrDefault(member.Name) is { DataIds: { } data } host
             && NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero).Reason
+            && Decide(new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero)
+                .Reason
                 == EnoughHealthyMembers;
 
     // Decides whether to allow, delay or deny an action such as stopping a member. The rules below are tested in order, and the first rule

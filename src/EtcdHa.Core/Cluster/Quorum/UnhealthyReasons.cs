@@ -22,13 +22,25 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
             return $"{row.Member?.Name ?? row.Endpoint}: {row.Error}{(cause.Length > 0 ? $" ({cause})" : "")}";
         })));
 
+    /// <summary>Finds out what etcd and the kubelet are doing on a member's host; null if the host does not respond in time.</summary>
+    public async Task<EtcdStart?> StartAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+    {
+        EtcdStart? start = await hosts.TryQueryAsync(member, EtcdStart.Query(topology, member), LogTime, cancellationToken);
+        return start is { AwaitsContainer: true } && await LacksImageAsync(topology, member, cancellationToken)
+            ? start.WithoutImage(topology, member)
+            : start;
+    }
+
     private async Task<string> CauseAsync(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge, CancellationToken cancellationToken)
-        => await LogAsync(topology, member, cancellationToken, maxAge) is { Length: > 0 } log ? $"etcd's log: {log}"
-            : await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), LogTime, cancellationToken) is not { } host ? ""
-            : host is { IsKubeletRunning: false, Own.Count: 0 } ? "the kubelet is not running; run journalctl -u kubelet on the host"
-            : await LacksImageAsync(topology, member, cancellationToken)
-                ? $"image {EtcdImage.For(topology)} is not on the host; run Install-EtcdImage to pull it or to see why the pull fails"
-            : "";
+    {
+        if (await LogAsync(topology, member, cancellationToken, maxAge) is { Length: > 0 } log)
+        {
+            return $"etcd's log: {log}";
+        }
+
+        EtcdHostException? cause = (await StartAsync(topology, member, cancellationToken))?.Cause;
+        return cause is null ? "" : $"{cause.Message.TrimEnd('.')}. {cause.RecommendedAction}";
+    }
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
         => await hosts.TryQueryAsync(member, KubeletFacts.Query, LogTime, cancellationToken) is { } facts

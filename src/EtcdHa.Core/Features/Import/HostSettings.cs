@@ -163,37 +163,26 @@ internal static class HostSettings
         }
     }
 
-    // Takes a setting that is a list, such as etcd's extra arguments, as found on each host, and splits its items into two parts. "Shared"
-    // has the items that apply to all members. "Own" has each member's remaining items, keyed by member name.
-    private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
+    private static MemberLists<T> Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
     {
         Dictionary<string, IReadOnlyList<T>> found = views.ToDictionary(v => v.Key, v => ofTopology(v.Value.For(v.Value.Members[0])));
         EtcdMember[] inspected = [.. topology.Members.Where(m => found.ContainsKey(m.Name))];
-        Dictionary<string, IReadOnlyList<T>> own = topology.Members.ToDictionary(m => m.Name, ofMember);
         if (inspected.All(m => ofTopology(topology.For(m)).SequenceEqual(found[m.Name])))
         {
-            return (ofTopology(topology), own);
+            return new(ofTopology(topology), topology.Members.ToDictionary(m => m.Name, ofMember));
         }
 
-        T[] shared =
-        [
-            .. found.Values.First().Where(item => found.Values.All(list => list.Contains(item))
-                && !inspected.All(m => ofMember(m).Any(o => name(o) == name(item)))),
-        ];
-        foreach (EtcdMember member in inspected)
-        {
-            own[member.Name] = [.. found[member.Name].Where(item => !shared.Contains(item))];
-        }
+        MemberLists<T> lists = MemberLists<T>.Split(topology, found, ofMember, name);
 
         // During the migration of a service, only the new members have manifests. The old members keep the items that were shared.
         foreach (EtcdMember member in topology.ManagedBy == EtcdManager.Systemd ? topology.Members.Except(inspected) : [])
         {
-            own[member.Name] = [.. ofTopology(topology.For(member)).Where(item => !shared.Contains(item))];
+            lists.Own[member.Name] = [.. ofTopology(topology.For(member)).Where(item => !lists.Shared.Contains(item))];
         }
 
-        return (shared, own);
+        return lists;
     }
 
     private static (IReadOnlyList<string> Shared, Dictionary<string, IReadOnlyList<string>> Own) Sans(

@@ -33,7 +33,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         foreach (EtcdMember member in topology.Members)
         {
             folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
-            _files.Delete(folder.ManifestPath(member));
+            folder.DeleteGenerated(folder.ManifestPath(member));
             _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), Ca);
             if (LeavesOf(member) is { } leaves)
             {

@@ -136,7 +136,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
                 .DistinctBy(c => c.Change.Path),
         ];
         warnings.AddRange(notes.Warnings);
-        return new MemberChanges(notes.Host, facts.State, facts.Texts, changes, facts.Etcd.MayRun);
+        bool mayRun = facts.Etcd.MayRun && !facts.Etcd.HasNeverStarted(facts.Target.Topology);
+        return new MemberChanges(notes.Host, facts.State, facts.Texts, changes, mayRun);
     }
 
     private async Task<ClusterView?> ViewAsync(EtcdTopology topology, List<string> warnings, CancellationToken cancellationToken)

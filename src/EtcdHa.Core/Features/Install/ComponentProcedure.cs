@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -12,6 +11,7 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed class ComponentProcedure(ClusterContext context, PlanRequest request, HostComponent component) : Procedure(context)
 {
     public override bool WritesStagingFolder => false;
+    public override bool UsesGeneratedFiles => component.Kind != EtcdComponent.Kubelet;
 
     public override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
@@ -70,8 +70,8 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
         return planned;
     }
 
-    private void RecordCaKeyHost(string? host)
-        => Topology = TopologyRecorder.Record(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
+    private void RecordCaKeyHost(string? host) => Topology =
+        TopologyRecorder.Record(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
 
     // A member can be healthy although its data differs.
     private async Task CompareDataAsync(EtcdMember[] started, CancellationToken cancellationToken)

@@ -47,7 +47,8 @@ internal abstract class HostComponent
 
     /// <summary>Inspects the host again, and makes the changes that it needs.</summary>
     /// <returns>The result for the member; null if the component has no cmdlet of its own.</returns>
-    public abstract Task<object?> ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
+    public abstract Task<object?> ApplyAsync(
+        HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
     /// <summary>Returns the differences between a host's current state and the state that <see cref="ApplyAsync"/> would produce.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The last phase of an installation: verifies the files, waits for healthy members, and records a new cluster's ID.</summary>
 internal sealed record InstallCheck
 {
-    /// <summary>How long a joining member may take to receive the data. An etcd 3.4 learner does not respond until it has the data.</summary>
+    /// <summary>How long a joining member may take to receive the data. An etcd 3.4 learner does not respond until then.</summary>
     public TimeSpan? CatchUpTimeout { get; init; }
 
     /// <summary>Whether a later phase disarms the alarms and compares the data, as in a restore.</summary>
@@ -22,6 +22,9 @@ internal sealed record InstallCheck
 
     /// <summary>Whether the health of each member is added to <see cref="EtcdOperation.Details"/>.</summary>
     public bool ReportsHealth { get; init; }
+
+    /// <summary>Called if all members of the topology are healthy.</summary>
+    public Action FoundHealthy { get; init; } = () => { };
 
     /// <summary>Reports invalid files and unhealthy members to <see cref="RunEvents.Failed"/>.</summary>
     /// <param name="members">The members whose hosts have not failed.</param>
@@ -40,6 +43,11 @@ internal sealed record InstallCheck
         foreach (EtcdEndpointHealth row in ReportsHealth ? rows : [])
         {
             context.Events.Detail(row with { StagingPath = context.StagingPath });
+        }
+
+        if (rows.All(row => row.Healthy))
+        {
+            FoundHealthy();
         }
 
         // A member that has started on existing data can be healthy although its data differs.
@@ -140,9 +148,10 @@ internal sealed record InstallCheck
         bool mayChange = !context.Settings.IsDryRun;
         TimeSpan timeout = CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
         var backOff = new CrashBackOff(topology, context.Hosts, context.Run.Log, context.Clock);
+        var watch = new StartWatch(topology, context.Hosts, context.Clock);
         context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
-            () => context.Etcd.CheckAsync(topology, cancellationToken), IsEnough, timeout, ReportAsync, context.Clock, cancellationToken);
+            () => context.Etcd.CheckAsync(topology, cancellationToken), IsSettled, timeout, ReportAsync, context.Clock, cancellationToken);
         foreach (string warning in rows.Select(r => r.Warning).Where(w => w.Length > 0))
         {
             context.Events.Warning(warning);
@@ -159,6 +168,17 @@ internal sealed record InstallCheck
             return (rows, true);
         }
 
+        EtcdMember[] failed = [.. rows.Where(row => !IsEnough(row)).Select(row => row.Member!).Where(m => watch.FailureOf(m) is not null)];
+        foreach (EtcdMember member in failed)
+        {
+            context.Events.HostFailed(member, watch.FailureOf(member)!);
+        }
+
+        if (failed.Length > 0)
+        {
+            return (rows, false);
+        }
+
         // Older crashes explain nothing, unless this command has changed nothing.
         TimeSpan? maxAge = mayChange ? context.Clock.GetElapsedTime(planned.ObservedAt) : null;
         string why = await new UnhealthyReasons(context.Hosts).OfAsync(topology, rows, cancellationToken, maxAge);
@@ -168,13 +188,17 @@ internal sealed record InstallCheck
         bool IsEnough(EtcdEndpointHealth row) => row.Healthy || IsOnlyFull(row) || (AcceptsAlarms && row.Alarms.Count > 0)
             || !members.Any(member => member.Name == row.Member!.Name);
 
+        bool IsSettled(EtcdEndpointHealth row) => IsEnough(row) || watch.FailureOf(row.Member!) is not null || watch.IsQuorumImpossible;
+
         async Task ReportAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
         {
+            await watch.PollAsync(now.Where(row => members.Any(member => member.Name == row.Member!.Name)), cancellationToken);
             foreach (EtcdEndpointHealth row in now)
             {
                 string? coming = CatchUpTimeout is not null && row.MemberId is null
                     ? await DescribeCatchUpAsync(context, row.Member!, now, cancellationToken) : null;
-                context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until etcd is healthy: {row.Error}");
+                string waiting = coming ?? watch.ActivityOf(row.Member!) ?? $"Waiting until etcd is healthy: {row.Error}";
+                context.Events.Progress(row.Member, row.Healthy ? "Healthy" : waiting);
             }
 
             await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)

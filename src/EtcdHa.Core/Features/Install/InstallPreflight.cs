@@ -1,13 +1,10 @@
-using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Locks;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -11,6 +11,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
 {
     private EtcdPlan? _shown;
     private KeyPool? _keys;
+    private bool _isHealthy;
 
     /// <summary>Whether the checks of Test-EtcdHost run before the confirmation.</summary>
     public bool ChecksHosts { get; init; }
@@ -27,7 +28,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         var installer = new Installer(Context, () => state.Request)
         {
             Planned = state,
-            Check = new() { AcceptsFailedHosts = true, ReportsHealth = true },
+            Check = new() { AcceptsFailedHosts = true, ReportsHealth = true, FoundHealthy = () => _isHealthy = true },
             BeforeStart = token => endsBootstrap ? BootstrapEnd.BeginAsync(Context, token) : Task.CompletedTask,
             TopologyRecorded = topology => Topology = topology,
         };
@@ -87,6 +88,11 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     protected override ValueTask CloseAsync()
     {
         _keys?.Dispose();
+        if (Context.Topology.ClusterId is null && Topology.ClusterId is not null)
+        {
+            Context.Events.Notice(FirstInstallation.NextSteps(Topology, Context.StagingPath, _isHealthy, canBootstrap: !_isHealthy));
+        }
+
         return ValueTask.CompletedTask;
     }
 }

@@ -1,10 +1,7 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -28,7 +25,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     /// </summary>
     public PlanningResult? Planned { get => _planned; init => _planned = value; }
 
-    /// <summary>The one component to install, with a result for each member. Null to install all components, and verify the result.</summary>
+    /// <summary>The one component to install, with a result for each member. Null to install and verify all components.</summary>
     public HostComponent? Only { get; init; }
 
     public InstallCheck Check { get; init; } = new();
@@ -181,9 +178,11 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         RequireRemaining();
     }
 
-    private HostQuery? CorruptCheckOf(EtcdMember member) => _planned!.FactsOf(member) is { Etcd: { MayRun: false, DataIds: not null } } facts
-        ? InitialCorruptCheck.WaitQuery(facts.Target.Manifest)
-        : null;
+    private HostQuery? CorruptCheckOf(EtcdMember member)
+    {
+        MemberFacts facts = _planned!.FactsOf(member);
+        return facts.Etcd is { MayRun: false, DataIds: not null } ? InitialCorruptCheck.WaitQuery(facts.Target.Manifest) : null;
+    }
 
     // Members that start together on existing data would wait for each other in etcd's initial corruption check.
     private async Task StartInTurnAsync(EtcdMember[] members, HostQuery[] waits, CancellationToken cancellationToken)
@@ -236,7 +235,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         foreach (HostComponent component in components.Where(component => IsNeeded(component, member)))
         {
-            context.Events.Progress(member, component.ProgressText);
+            context.Events.Progress(member, guard is null ? component.ProgressText : $"{component.ProgressText}, and waiting for etcd");
             bool isFirst = _visited.TryAdd(member.Name, true);
             bool isCurrent = session.IsLocked || context.Clock.GetElapsedTime(_planned.ObservedAt) < InspectionMaxAge;
             var steps = new PlannedSteps(_planned.StepsOn(member), session.HostName, context.Events.Verbose, () => HasChangedHost = true);

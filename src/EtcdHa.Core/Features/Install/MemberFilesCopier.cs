@@ -42,7 +42,8 @@ internal static class MemberFilesCopier
     /// <summary>Returns the file changes that <see cref="CopyAsync"/> would make on the host, without making them.</summary>
     /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host and the staging folder have different CA certificates.
     /// <c>HostCaNotStaged</c>: the host has a CA certificate, but the staging folder has none yet.</exception>
-    public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state, bool replaceCa = false)
+    public static IReadOnlyList<StepChange> Decide(
+        MemberTarget target, IReadOnlyList<HostStep> steps, HostState state, bool replaceCa = false)
     {
         string ca = CaPath(target);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceCa ? null : Refusal(target, state));

@@ -1,5 +1,4 @@
 using System.Text;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;

@@ -51,7 +51,7 @@ internal static class PlanDrift
                 + $"but the topology and staging folder now require {Describe(step.After)}";
         }
 
-        return step.RestartsEtcd && !planned.RestartsEtcd ? "would now restart etcd, which was not running when the plan was created" : null;
+        return step.RestartsEtcd && !planned.RestartsEtcd ? "would now restart etcd, which has started since the plan was created" : null;
     }
 
     private static string Describe(EtcdPlanState? state)

@@ -131,7 +131,7 @@ internal sealed record StagedPlan(
             {
                 Before = before,
                 After = after,
-                ApplyAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
+                ApplyAsync = (_, _) => Task.FromResult(folder.WriteGenerated(path, after)),
             };
     }
 

@@ -2,7 +2,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 

@@ -30,7 +30,8 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
 
         // The member is being moved to a new IP address, but etcd listens on the old address until the member restarts. The quorum guard
         // must therefore query the member at the old address.
-        (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumAction.Restart, old));
+        QuorumGuard quorumGuard = Context.With(state.Before).NewQuorumGuard();
+        var restart = new Disruption(EtcdQuorumAction.Restart, old);
         return new($"Change the address of member {member} from {member.Address} to {moved.Member.Address}, restarting etcd once{servers}",
         [
             RecordChange($"Set-EtcdMember -Member {member} -Address {moved.Member.Address}"),

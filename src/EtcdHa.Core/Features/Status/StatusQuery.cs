@@ -242,6 +242,9 @@ internal sealed class StatusQuery : IAsyncDisposable
                 && (EtcdPod.Parse(host.Etcd.Manifest) is not { } pod
                     || ManifestDrift.Of(pod, EtcdPod.Parse(EtcdManifest.Write(_topology, member))!).Length > 0),
             Log = host.Etcd.MayRun ? await new UnhealthyReasons(_hosts).LogAsync(_topology, member, cancellationToken, maxAge) : "",
+            StartFailure = host.Etcd is { HasExited: true, Data.Owner: EtcdDataOwner.None }
+                ? (await new UnhealthyReasons(_hosts).StartAsync(_topology, member, cancellationToken))?.Cause
+                : null,
             Position = _details[member.Name].DatabaseSize is null ? null
                 : await HostDatabase.PositionAsync(_hosts, member, HostDatabase.PathOf(_topology), cancellationToken),
         };

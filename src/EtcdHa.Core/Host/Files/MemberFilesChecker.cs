@@ -132,7 +132,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private IEnumerable<FileFinding> ConfigFindings(FileStep file, PathState found) =>
         expected.KubeadmConfig is null || file.Matches(found.Sha256)
         ? []
-        : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "the file differs from its copy in the staging folder")];
+        : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "the file has different content")];
 
     private IEnumerable<FileFinding> CertificateFindings(string name, PathState found, MemberFilesInspection inspected)
     {

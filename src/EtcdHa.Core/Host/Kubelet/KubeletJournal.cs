@@ -21,11 +21,22 @@ internal static partial class KubeletJournal
         return RemoteText.LastDistinct(lines.Where(l => !hasFaults || l.Severity is not ("I" or "W")).Select(l => l.Text), MaximumLines);
     }
 
+    /// <summary>Returns the reasons that the kubelet has logged for pods that it could not start, oldest first.</summary>
+    public static IEnumerable<string> PodErrors(IEnumerable<string> journal) =>
+        from line in journal
+        let error = PodError().Match(line)
+        where error.Success
+        select RemoteText.Clean(error.Groups["reason"].Value.Replace("\\", "", StringComparison.Ordinal));
+
     private static (string Severity, string Text) Parse(string line)
     {
         Match header = KlogHeader().Match(line);
         return header.Success ? (header.Groups[1].Value, line[header.Length..]) : ("", line);
     }
+
+    // Kubernetes 1.21 changed this message of pod_workers.go from text to key-value pairs.
+    [GeneratedRegex(@"Error syncing pod(, skipping"" err=""(?<reason>.*)"" pod=| .*, skipping: (?<reason>.*))")]
+    private static partial Regex PodError();
 
     // Matches the header of a kubelet log line. The format is "Lmmdd hh:mm:ss.uuuuuu threadid file:line] text" (k8s.io/klog).
     [GeneratedRegex(@"^([IWEF])\d{4} [\d:.]+\s+\d+ [^\]]+\] ")]

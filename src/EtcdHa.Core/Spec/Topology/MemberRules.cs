@@ -113,13 +113,15 @@ internal static class MemberRules
     private static void CheckName(EtcdMember member)
     {
         string name = member.Name ?? "";
-        bool isForeignAddress = IpLiteral.TryParse(name, out _) && IpLiteral.Canonical(member.Address ?? "") != name;
-        if (!DnsNames.IsSubdomain(name) || isForeignAddress)
+        if (IpLiteral.TryParse(name, out _) && IpLiteral.Canonical(member.Address ?? "") != name)
         {
-            // Reject an invalid member name, including a name with upper-case letters. kubeadm silently converts the node name to lower
-            // case, so it would no longer match etcd's --name and --initial-cluster.
-            string suggestion = isForeignAddress ? "infra0" : DnsNames.Suggest(name) ?? "infra0";
-            throw new EtcdTopologyException(EtcdError.MemberNameInvalid, name, suggestion);
+            throw new EtcdTopologyException(EtcdError.MemberNameIsAddress, name);
+        }
+
+        // kubeadm silently converts the node name to lower case, so that it would no longer match etcd's --name and --initial-cluster.
+        if (!DnsNames.IsSubdomain(name))
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNameInvalid, name, DnsNames.Suggest(name) ?? "infra0");
         }
 
         if (name is "localhost" or PkiFolder)

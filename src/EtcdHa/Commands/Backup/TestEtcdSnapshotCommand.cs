@@ -106,6 +106,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {

@@ -87,6 +87,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     // no certificates.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
@@ -133,7 +135,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 .OrderBy(row => row.NotAfter).ThenBy(row => row.Member?.Name, StringComparer.Ordinal)
                 .ThenBy(row => row.Path, StringComparer.Ordinal),
         ];
-        pipeline.WriteObjects(Quiet ? [rows.Length == 0 && seen == places.Length] : rows);
+        pipeline.WriteObjects(Quiet ? [] : rows);
+        WriteFinalResult(pipeline, rows.Length == 0 && seen == places.Length);
     }
 
     // Returns the locations of a cluster's certificates: the staging folder, the members, and the control plane hosts.

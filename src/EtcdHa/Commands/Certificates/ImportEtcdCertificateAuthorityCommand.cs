@@ -50,6 +50,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         this.Require(CertificatePath, () =>
         {
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));

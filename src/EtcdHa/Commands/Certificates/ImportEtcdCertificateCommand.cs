@@ -66,6 +66,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
 
     private protected override string Effect => "Import the member's certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override bool IsGuideStep => true;
 
     private protected override void Collect()
     {

@@ -25,6 +25,7 @@ public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
 
     private protected override string Effect => "Create the etcd certificate authority";
     private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override bool RefusesEdits => true;
     private protected override bool IsPerTopology => true;
 
     private protected override async Task ProcessAsync(

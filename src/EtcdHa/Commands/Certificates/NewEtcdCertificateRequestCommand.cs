@@ -33,6 +33,8 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
 
     private protected override string Effect => "Create the member's keys and certificate requests";
     private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override bool IsGuideStep => true;
+    private protected override bool RefusesEdits => true;
 
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)

@@ -36,11 +36,14 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
 
     private protected override string Effect => "Create the member's certificates";
     private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override bool IsGuideStep => true;
+    private protected override bool RefusesEdits => true;
 
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         DateTimeOffset now = DateTimeOffset.UtcNow;
+        var errors = new HostErrors(pipeline);
         foreach (IGrouping<string, MemberWork> folder in members.GroupBy(w => w.StagingPath))
         {
             var staging = new StagingFolder(folder.Key);
@@ -58,7 +61,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
             foreach ((MemberWork work, Task<EtcdCertificateSet> set) in folder
                 .Select(w => (w, staging.Certificates(w.Topology, w.Member, now).EnsureAsync(replacement, cancellationToken))).ToArray())
             {
-                await pipeline.AttemptAsync(work.Member, async () =>
+                try
                 {
                     EtcdCertificateSet made = await set;
                     foreach (EtcdCertificate certificate in made.Certificates)
@@ -67,7 +70,11 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                     }
 
                     pipeline.WriteObject(made);
-                });
+                }
+                catch (EtcdHaException e)
+                {
+                    errors.Write(e, work.Member, work.Member.Name);
+                }
             }
         }
     }

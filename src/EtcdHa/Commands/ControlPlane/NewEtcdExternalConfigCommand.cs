@@ -84,6 +84,8 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
+
         // Skip a topology that was already processed, so that the kubeadm configuration is written only once per cluster. The same topology
         // can arrive several times, because the previous cmdlet in the pipeline may send one object per member.
         if (_seen.Exists(t => StagedTopology.AreEqual(t, Topology)))

@@ -119,5 +119,5 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
         cluster.HasPassed = validHosts == topology.ControlPlaneHosts().Count;
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

@@ -63,10 +63,7 @@ public abstract class ClusterCommand : SshCommand
         ];
         var fleet = new Fleet(pipeline, Activity, _options!, Connections, Targets);
         int incomplete = await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken);
-        if (FinalResult(incomplete + _notPassed) is { } verdict)
-        {
-            pipeline.WriteObject(verdict);
-        }
+        WriteFinalResult(pipeline, incomplete + _notPassed == 0);
     }
 
     private async Task ProcessClusterAsync(
@@ -81,8 +78,4 @@ public abstract class ClusterCommand : SshCommand
 
     /// <summary>Processes one cluster. Runs on the thread pool, for several clusters at the same time.</summary>
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
-
-    /// <summary>Returns an object to write to the pipeline after all clusters have been processed; null to write nothing.</summary>
-    /// <param name="failedClusters">The number of clusters that were skipped, ended with an exception, or did not pass.</param>
-    private protected virtual object? FinalResult(int failedClusters) => null;
 }

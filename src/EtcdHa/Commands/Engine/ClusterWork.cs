@@ -8,6 +8,7 @@ using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -33,6 +34,7 @@ internal sealed class ClusterWork(
 
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
+    private readonly HostErrors _errors = new(pipeline);
     private EtcdClusterClient? _etcd;
 
     public EtcdTopology Topology => topology;
@@ -71,6 +73,7 @@ internal sealed class ClusterWork(
     /// <exception cref="EtcdHaException">A safety check failed. See <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
+        _parent.Report("Connecting to the hosts, and checking which cluster they belong to");
         var guard = new ClusterGuard(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
         try
         {
@@ -99,12 +102,12 @@ internal sealed class ClusterWork(
         Verbose = pipeline.WriteVerbose,
         Warning = pipeline.WriteWarning,
         Progress = Report,
-        PhaseEnded = phase => pipeline.WriteInformation(
-            new(new HostInformationMessage { Message = phase.ToString() }, activity) { Tags = { "PSHOST" } }),
+        Notice = text => pipeline.WriteHost(text, activity),
+        PhaseEnded = phase => pipeline.WriteHost(phase.ToString(), activity),
         HostFailed = (member, error) =>
         {
             Hosts.Fail();
-            pipeline.WriteError(ErrorRecords.From(error, member, member.Name));
+            _errors.Write(error, member, member.Name);
         },
     };
 
@@ -156,8 +159,14 @@ internal sealed class ClusterWork(
     {
         foreach (Failure failure in failures)
         {
-            string? host = failure.Member?.Name;
-            pipeline.WriteError(ErrorRecords.From(failure.Error, (object?)host ?? topology, host));
+            if (failure.Member is { Name: var host })
+            {
+                _errors.Write(failure.Error, host, host);
+            }
+            else
+            {
+                pipeline.WriteError(ErrorRecords.From(failure.Error, topology));
+            }
         }
     }
 
@@ -173,8 +182,12 @@ internal sealed class ClusterWork(
     /// <param name="identity">Identifies this cmdlet execution in locks and journals. Its Cluster property must already be set.</param>
     /// <param name="settings">The operation's timeouts and options. This method overrides <c>settings.ThrottleLimit</c> with the cmdlet's
     /// -ThrottleLimit parameter.</param>
-    public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
-        => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
+    public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings) => Context with
+    {
+        Run = RunOf(identity),
+        Settings = settings with { ThrottleLimit = throttleLimit },
+        TopologyWarnings = TopologyRules.Validate(topology).Warnings,
+    };
 
     /// <summary>
     /// Runs an operation on the cluster, and writes the resulting <see cref="EtcdOperation"/> to the pipeline. Writes no result if a safety

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
@@ -10,7 +11,8 @@ namespace EtcdHa.Commands;
 /// journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you
 /// can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</para>
 /// <para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging
-/// folder. This cmdlet returns the runs from that file too. Their Member and HostName properties are empty.</para>
+/// folder.</para>
+/// <para>The cmdlet returns one object for each run, newest first. Its Journals property has the run's entry in each journal.</para>
 /// <para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the
 /// run renews the lock.</para>
 /// <para>If a run's State is Interrupted, the workstation or the SSH connection failed during the run, or the host restarted. The next run
@@ -19,54 +21,55 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Find out who is changing the hosts</summary>
 /// <code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</code>
-/// <para>For each locked host, returns the run that holds the lock.</para>
+/// <para>Returns the runs that hold the lock of a host.</para>
 /// </example>
 /// <example>
 /// <summary>Find out where the last run stopped</summary>
 /// <code>$topology | Get-EtcdRunJournal -Newest 1 | Format-List State, Owner, StepInFlight, Steps</code>
-/// <para>Shows the newest run on each host, with its steps and the step that was in progress.</para>
+/// <para>Shows the newest run, with its steps and the step that was in progress.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRunJournal")]
 [OutputType(typeof(EtcdRunJournal))]
 public sealed class GetEtcdRunJournalCommand : HostCommand
 {
-    private readonly HashSet<string> _folders = [];
-    private readonly List<EtcdRunJournal> _workstation = [];
+    private static readonly EtcdRunState[] ByUrgency = [EtcdRunState.Running, EtcdRunState.Interrupted, EtcdRunState.Failed];
 
-    /// <summary>The number of runs (executions of a command) to return from each journal, newest first.</summary>
+    private readonly ConcurrentDictionary<string, bool> _folders = [];
+    private readonly ConcurrentQueue<EtcdRunJournal> _entries = [];
+
+    /// <summary>The number of runs (executions of a command) to return for each cluster, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "all")]
     public int Newest { get; set; } = int.MaxValue;
 
     private protected override string Activity => "Reading the journals";
     private protected override string? Effect => null;
 
-    // Reads the journal in the staging folder. This method runs once per member, but all members of a cluster share one staging folder. A
-    // folder that has already been read is therefore skipped.
     private protected override void Prepare(MemberWork work)
     {
-        lock (_folders)
+        foreach (EtcdRunJournal entry in _folders.TryAdd(work.StagingPath, true) ? WorkstationJournal.Read(work.StagingPath) : [])
         {
-            if (_folders.Add(work.StagingPath))
-            {
-                _workstation.AddRange(WorkstationJournal.Read(work.StagingPath).Take(Newest)
-                    .Select(run => run with { Topology = work.Topology }));
-            }
+            _entries.Enqueue(entry with { Topology = work.Topology });
         }
     }
 
     private protected override async Task RunAsync(
         MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
     {
-        EtcdRunJournal[] own;
-        lock (_folders)
+        foreach (EtcdRunJournal entry in await HostRuns.ReadAsync(session, cancellationToken))
         {
-            own = [.. _workstation];
-            _workstation.Clear();
+            _entries.Enqueue(entry with { Topology = work.Topology, Member = work.Member, StagingPath = work.StagingPath });
         }
+    }
 
-        output.WriteAll(own);
-        IReadOnlyList<EtcdRunJournal> runs = await HostRuns.ReadAsync(session, cancellationToken);
-        output.WriteAll(runs.Take(Newest)
-            .Select(run => run with { Topology = work.Topology, Member = work.Member, StagingPath = work.StagingPath }));
+    private protected override IEnumerable<object> CombinedResults() => _entries.GroupBy(entry => entry.Topology).SelectMany(
+        cluster => cluster.GroupBy(entry => entry.RunId).Select(Combine).OrderByDescending(run => run.StartedAt).Take(Newest));
+
+    private static EtcdRunJournal Combine(IEnumerable<EtcdRunJournal> run)
+    {
+        // The workstation's entry comes first, because its steps are the phases of the whole operation.
+        EtcdRunJournal[] entries = [.. run.OrderBy(entry => entry.Member?.Name, StringComparer.Ordinal)];
+        EtcdRunJournal main = ByUrgency.SelectMany(state => entries.Where(entry => entry.State == state)).FirstOrDefault(entries[0]);
+        EtcdRunJournal? onlyHost = entries.Where(entry => entry.Member is not null).ToArray() is [var only] ? only : null;
+        return main with { Member = onlyHost?.Member, HostName = onlyHost?.HostName, Journals = entries };
     }
 }

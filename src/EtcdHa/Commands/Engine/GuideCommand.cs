@@ -1,8 +1,8 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Transport.Ssh.Target;
-using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -13,10 +13,16 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class GuideCommand : ClusterCommand
 {
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
     private protected sealed override bool ChangesClusters => true;
+    private protected sealed override bool IsGuideStep => true;
 
     /// <summary>Creates the <see cref="Procedure"/> object that performs this cmdlet's work, based on the cmdlet's parameters.</summary>
     /// <param name="members">The members that were selected with -Member or piped in from the previous cmdlet; all members by
@@ -38,10 +44,17 @@ public abstract class GuideCommand : ClusterCommand
         }
 
         cluster.KeepPassing(member => Check(cluster, member));
-        if (!IsDryRun && cluster.Members.Count > 0)
+        if (IsDryRun || cluster.Members.Count == 0)
         {
-            await GuardHostsAsync(cluster, cancellationToken);
+            return;
         }
+
+        if (!ConfirmsRoutinePlan)
+        {
+            await cluster.BeginChangesAsync();
+        }
+
+        await GuardHostsAsync(cluster, cancellationToken);
     }
 
     /// <summary>Connects to the hosts, and runs the <see cref="ClusterGuard"/>.</summary>
@@ -77,15 +90,6 @@ public abstract class GuideCommand : ClusterCommand
             cluster.WriteErrors(e.Failures);
         }
 
-        async Task<bool> ConfirmAsync(PlanPrompt plan)
-        {
-            if (ConfirmsRoutinePlan || !plan.IsRoutine)
-            {
-                return await cluster.ConfirmAsync(plan);
-            }
-
-            await cluster.BeginChangesAsync();
-            return true;
-        }
+        async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !ConfirmsRoutinePlan) || await cluster.ConfirmAsync(plan);
     }
 }

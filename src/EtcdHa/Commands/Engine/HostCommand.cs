@@ -68,10 +68,8 @@ public abstract class HostCommand : SshCommand
                 Interlocked.Increment(ref succeeded);
             },
             cancellationToken);
-        if (FinalResult(members.Count - succeeded) is { } verdict)
-        {
-            pipeline.WriteObject(verdict);
-        }
+        pipeline.WriteObjects(CombinedResults());
+        WriteFinalResult(pipeline, succeeded == members.Count);
 
         // Runs ClusterGuard's safety checks for one cluster, before the cmdlet starts its work on that cluster's hosts. Returns null if a
         // check fails, which means that the cmdlet must skip the cluster.
@@ -101,6 +99,6 @@ public abstract class HostCommand : SshCommand
     /// <summary>Processes one host. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
 
-    /// <summary>Returns an object to write to the pipeline after all hosts have been processed, or null to write nothing.</summary>
-    private protected virtual object? FinalResult(int failedHosts) => null;
+    /// <summary>Returns the objects that are made from the answers of all hosts.</summary>
+    private protected virtual IEnumerable<object> CombinedResults() => [];
 }

@@ -14,10 +14,15 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
+    private const string DefaultTopologyName = "etcd.yaml";
+
     private readonly List<MemberWork> _work = [];
     private readonly HashSet<(EtcdTopology, string, EtcdMember?)> _seen = [];
     private readonly List<KnownTopology> _known = [];
+    private readonly List<EtcdFailedMember> _failedEarlier = [];
     private RunIdentity? _run;
+    private MemberResults? _held;
+    private bool _namesMembers;
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
@@ -44,6 +49,13 @@ public abstract class MemberCommand : AsyncCmdlet
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
+
+    /// <summary>
+    /// The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not
+    /// specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true, DontShow = true), PSDefaultValue(Help = "none")]
+    public EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>
     /// Returns the staging folder to use if -StagingPath is omitted: etcd-staging next to the topology file. If the topology was read from
@@ -80,6 +92,15 @@ public abstract class MemberCommand : AsyncCmdlet
     /// </summary>
     private protected virtual bool ContinuesOnError => false;
 
+    /// <summary>Whether the cmdlet is a step of the guide, which writes a result for every member that it has not failed for.</summary>
+    private protected virtual bool IsGuideStep => false;
+
+    /// <summary>Whether the cmdlet refuses edited files in the staging folder. For a procedure, the runner does that.</summary>
+    private protected virtual bool RefusesEdits => false;
+
+    /// <summary>The members that have dropped out of the pipeline before this cmdlet.</summary>
+    private protected IReadOnlyList<EtcdFailedMember> FailedEarlier { get; private set; } = [];
+
     /// <summary>The identity of this cmdlet execution, as recorded in the hosts' locks and journals.</summary>
     private protected RunIdentity ThisRun => _run!;
 
@@ -103,6 +124,33 @@ public abstract class MemberCommand : AsyncCmdlet
     {
     }
 
+    /// <summary>Returns the one object that a test writes with -Quiet; null to write nothing.</summary>
+    /// <param name="hasSucceeded">Whether the cmdlet had members to process, and none of them has failed or dropped out.</param>
+    private protected virtual object? FinalResult(bool hasSucceeded) => null;
+
+    /// <summary>Writes the <see cref="FinalResult"/>.</summary>
+    private protected void WriteFinalResult(IPipeline pipeline, bool hasSucceeded)
+    {
+        if (FinalResult(hasSucceeded && FailedEarlier.Count == 0) is { } result)
+        {
+            pipeline.WriteObject(result);
+        }
+    }
+
+    internal sealed override bool TryHold(object? output)
+    {
+        if (_held is not { } held || output is not EtcdMemberResult result)
+        {
+            return false;
+        }
+
+        held.Add(result);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    protected override void BeginProcessing() => _namesMembers = MyInvocation.BoundParameters.ContainsKey(nameof(Member));
+
     /// <inheritdoc/>
     protected sealed override void ProcessRecord()
     {
@@ -119,7 +167,10 @@ public abstract class MemberCommand : AsyncCmdlet
     private void Take()
     {
         _run ??= MyInvocation.ToRun();
+        TopologyTransformationAttribute.RequireValid(Topology);
+        _failedEarlier.AddRange(_namesMembers ? [] : FailedMembers ?? []);
         Collect();
+        Topology ??= DefaultTopology();
         string staging = FilePaths.New(this, StagingPath ?? DefaultStagingOf(Topology));
         EtcdTopology topology = Resolve(Topology, staging);
         Check(topology);
@@ -131,6 +182,16 @@ public abstract class MemberCommand : AsyncCmdlet
                 Confirm(new MemberWork(topology, member, staging));
             }
         }
+    }
+
+    // Only a cmdlet that changes nothing makes -Topology optional. Piped objects without a topology may belong to any cluster.
+    private EtcdTopology DefaultTopology()
+    {
+        string path = FilePaths.New(this, DefaultTopologyName);
+        return !MyInvocation.ExpectingInput && File.Exists(path)
+            ? TopologyTransformationAttribute.Read(path, WriteWarning)
+            : throw new EtcdTopologyException(
+                EtcdError.TopologyMissing, MyInvocation.ExpectingInput ? "the piped object has none" : $"{path} does not exist");
     }
 
     private void Confirm(MemberWork work)
@@ -153,8 +214,38 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
-    private protected sealed override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
-        => _work.Count == 0 ? Task.CompletedTask : ProcessAsync(_work, pipeline, cancellationToken);
+    private protected sealed override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        if (_work.Count == 0)
+        {
+            WriteFinalResult(pipeline, hasSucceeded: false);
+            return;
+        }
+
+        // A cmdlet that works on whole clusters queries these members itself.
+        FailedEarlier =
+        [
+            .. _failedEarlier.Where(_ => !IsPerTopology).ExceptBy(
+                _work.Select(work => MemberResults.KeyOf(work.StagingPath, work.Member)),
+                failed => MemberResults.KeyOf(failed.StagingPath, failed.Member)),
+        ];
+        foreach (IGrouping<string, EtcdFailedMember> failed in FailedEarlier.GroupBy(member => member.Command))
+        {
+            pipeline.WriteWarning($"{ThisRun.Command} skips {string.Join(", ", failed)}, where {failed.Key} failed.");
+        }
+
+        MemberResults? results = IsGuideStep ? new(ThisRun.Command, _work, FailedEarlier) : null;
+        _held = results;
+        try
+        {
+            await ProcessAsync(_work, pipeline, cancellationToken);
+        }
+        finally
+        {
+            _held = null;
+            results?.WriteTo(pipeline);
+        }
+    }
 
     /// <summary>
     /// Does the cmdlet's work for all members that were selected by the pipeline input and the parameters. Runs on the thread pool.
@@ -184,6 +275,10 @@ public abstract class MemberCommand : AsyncCmdlet
         else if (Staging == StagingUse.Needed && sharing is [{ } other, ..])
         {
             throw new EtcdStagingException(EtcdError.StagingFolderShared, staging, other.Resolved, resolved);
+        }
+        else if (RefusesEdits)
+        {
+            StagedEdit.Refuse(resolved, staging);
         }
 
         _known.Add(new KnownTopology(topology, staging, resolved));

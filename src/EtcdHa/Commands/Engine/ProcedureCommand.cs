@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 
@@ -9,6 +10,11 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class ProcedureCommand : ClusterCommand
 {
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 

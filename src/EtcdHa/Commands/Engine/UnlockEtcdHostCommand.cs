@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
@@ -23,6 +24,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdRunJournal))]
 public sealed class UnlockEtcdHostCommand : HostCommand
 {
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>
     /// The new members of an unfinished Move-EtcdCluster, as name=address or objects from New-EtcdMember. Their hosts are unlocked too,
     /// although the topology does not list them yet.

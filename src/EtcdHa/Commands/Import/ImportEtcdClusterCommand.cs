@@ -149,6 +149,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         this.Require(SshTarget ?? (object)Topology, () =>
         {
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
@@ -201,6 +202,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         {
             EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, _staging);
             topology = topology with { Name = Name ?? topology.Name };
+            StagedEdit.Refuse(Refresh ? known : topology, _staging);
             string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
             if (!await pipeline.ShouldProcessAsync(_staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
             {

@@ -85,5 +85,5 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
         cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

@@ -90,6 +90,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         if (Topology is not null)
         {
             if (_seen.Add(Topology))

@@ -34,6 +34,8 @@ public sealed class NewEtcdStaticPodManifestCommand : MemberCommand
 {
     private protected override string Effect => "Write etcd.yaml";
     private protected override StagingUse Staging => StagingUse.Needed;
+    private protected override bool IsGuideStep => true;
+    private protected override bool RefusesEdits => true;
 
     private protected override Task ProcessAsync(IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
@@ -42,7 +44,7 @@ public sealed class NewEtcdStaticPodManifestCommand : MemberCommand
             var folder = new StagingFolder(work.StagingPath);
             string content = EtcdManifest.Write(work.Topology, work.Member);
             string path = folder.ManifestPath(work.Member);
-            EtcdChange status = folder.Files.WriteText(path, content);
+            EtcdChange status = folder.WriteGenerated(path, content);
             pipeline.WriteVerbose($"{work.Member}: {path}: {status}");
             pipeline.WriteObject(new EtcdStaticPodManifest
             {

@@ -47,6 +47,8 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
+    private protected override bool IsGuideStep => true;
+    private protected override bool RefusesEdits => true;
 
     // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would make the cmdlet silently skip comparing
     // the hosts' files with the staging folder.
@@ -65,7 +67,7 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
         }
     }
 
-    private protected override object? FinalResult(int failedHosts) => Quiet ? failedHosts == 0 && _wrong == 0 : null;
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded && _wrong == 0 : null;
 
     private static ExpectedFiles ExpectedFilesOf(MemberWork work) => StagedMember.Expect(work.StagingPath, work.Topology, work.Member);
 }

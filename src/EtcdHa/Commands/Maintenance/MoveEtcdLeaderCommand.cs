@@ -21,6 +21,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdQuorum))]
 public sealed class MoveEtcdLeaderCommand : ClusterCommand
 {
+    /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>The name of the new leader. The default is the member that is most up to date.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the most up-to-date member")]
     [ArgumentCompleter(typeof(MemberCompleter))]

@@ -93,6 +93,8 @@ public sealed class TestEtcdHostCommand : SshCommand
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
@@ -126,10 +128,7 @@ public sealed class TestEtcdHostCommand : SshCommand
             },
             cancellationToken,
             "clusters");
-        if (Quiet)
-        {
-            pipeline.WriteObject(passed == clusters.Length);
-        }
+        WriteFinalResult(pipeline, passed == clusters.Length);
     }
 
     private async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(

@@ -48,6 +48,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         this.Require(Path, () =>
         {
             string file = FilePaths.New(this, Path);

@@ -69,6 +69,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         if (ParameterSetName != OfPath)
         {
             string given = StagingPath ?? MemberCommand.DefaultStagingOf(ParameterSetName == OfTopology ? Topology : null);

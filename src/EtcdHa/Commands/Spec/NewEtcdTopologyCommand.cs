@@ -59,7 +59,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     /// <summary>
     /// The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version
-    /// for which EtcdHa's generated files were compared with kubeadm's.
+    /// for which EtcdHa's generated files were compared with kubeadm's. The cmdlet warns when it uses this default.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
@@ -350,6 +350,12 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             foreach (string warning in validated.Warnings)
             {
                 WriteWarning(warning);
+            }
+
+            if (KubernetesVersion is null)
+            {
+                WriteWarning($"No -KubernetesVersion was specified, so the topology uses {validated.Topology.KubernetesVersion}. "
+                    + "Specify the version that 'kubelet --version' prints on the hosts.");
             }
 
             if (ExternalEtcdMinimum.Warning(validated.Topology, validated.Topology.KubernetesVersion) is { } tooOld)

@@ -4,9 +4,11 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Errors;
 using EtcdHa.Formatting;
 using EtcdHa.Paths;
@@ -37,6 +39,12 @@ namespace EtcdHa.Commands;
 /// The Role column shows how far the learner has caught up.</para>
 /// <para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry
 /// date.</para>
+/// <para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you
+/// select only some members, a warning and the UncheckedMembers property name the others.</para>
+/// <para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early
+/// if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</para>
+/// <para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in
+/// the staging folder, and shows the next steps. It changes nothing else.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -151,32 +159,38 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private protected override StagingUse Staging
         => CaPath is null || CertificatePath is null || KeyPath is null ? StagingUse.Needed : StagingUse.None;
 
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        // Sort the members in the order in which the topology lists them. Piped members can arrive in any order, because the previous
-        // cmdlet outputs each member as soon as its host is done.
+        // Piped members can arrive in any order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
+        ISshConnector connector = Connector(pipeline);
         var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
-        var tunneled = new HealthProbe(new EtcdHealthClient(), Connector(pipeline), Targets, FromOf(members[0].Topology));
+        var tunneled = new HealthProbe(new EtcdHealthClient(), connector, Targets, FromOf(members[0].Topology));
         Dictionary<string, EtcdClientCredentials> credentials = [];
+        Dictionary<EtcdTopology, ClusterHosts> hosts = members.Select(work => work.Topology).Distinct()
+            .ToDictionary(topology => topology, topology => new ClusterHosts(connector, member => Targets.Resolve(member, topology)));
+        Dictionary<EtcdTopology, StartWatch> watches =
+            hosts.ToDictionary(h => h.Key, h => new StartWatch(h.Key, h.Value, TimeProvider.System));
         try
         {
             foreach (MemberWork work in members.DistinctBy(w => w.StagingPath))
             {
-                credentials[work.StagingPath] = await CredentialsAsync(work, pipeline, cancellationToken);
+                credentials[work.StagingPath] = await CredentialsAsync(work, hosts[work.Topology], cancellationToken);
             }
 
             IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
                 async () => [.. EtcdStatus.Compare(await Task.WhenAll(members.Select(CheckAsync)))],
-                row => row.Healthy,
+                row => row.Healthy || IsWaitFutile(row, watches[row.Topology!]),
                 _waits ? Timeout : TimeSpan.Zero,
-                async (now, waited) => ShowProgress(pipeline, now, waited),
+                WatchAsync,
                 TimeProvider.System,
                 cancellationToken);
             RecordFirstBuilds(rows, pipeline);
-            Report(Explained([.. rows]), rows.All(r => r.Healthy), pipeline);
+            Report(WithCoverage(Explained([.. rows]), pipeline), watches, pipeline);
         }
         finally
         {
@@ -185,6 +199,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             {
                 credential.Dispose();
             }
+
+            await Task.WhenAll(hosts.Values.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
 
         HealthProbe ProbeOf(EtcdTopology topology) => ThroughSsh || topology.ThroughSsh || From is not null ? tunneled : direct;
@@ -193,25 +209,74 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             work.Topology, work.Member, new(credentials[work.StagingPath], CommandTimeout), cancellationToken)
             with
         { StagingPath = work.StagingPath };
+
+        async Task WatchAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
+        {
+            ShowProgress(pipeline, now, watches, waited);
+            await Task.WhenAll(now.GroupBy(row => row.Topology!).Select(rows => watches[rows.Key].PollAsync(rows, cancellationToken)));
+        }
     }
 
-    // Saves the cluster ID of a newly installed cluster in its topology. Test-EtcdClusterHealth saves the ID because it is the last cmdlet
-    // of a step-by-step installation, and the first cmdlet that sees the new cluster healthy.
+    private bool IsWaitFutile(EtcdEndpointHealth row, StartWatch watch)
+    {
+        int size = row.Topology!.Members.Count;
+        int droppedOut = FailedEarlier.Count(failed => failed.StagingPath == row.StagingPath);
+        return watch.FailureOf(row.Member!) is not null || watch.IsQuorumImpossible || !QuorumRule.IsMajority(size - droppedOut, size);
+    }
+
+    // Adds a row for each member that has dropped out, and names the members that the operator has not selected.
+    private EtcdEndpointHealth[] WithCoverage(EtcdEndpointHealth[] rows, IPipeline pipeline)
+    {
+        IEnumerable<EtcdEndpointHealth> droppedOut = FailedEarlier.Select(failed => new EtcdEndpointHealth
+        {
+            Endpoint = failed.Member.ClientUrl(failed.Topology),
+            Topology = failed.Topology,
+            Member = failed.Member,
+            StagingPath = failed.StagingPath,
+            Healthy = false,
+            Took = TimeSpan.Zero,
+            Error = $"not checked, because {failed.Command} failed for this member",
+        });
+        EtcdEndpointHealth[] all = [.. rows, .. droppedOut];
+        List<EtcdEndpointHealth> covered = [];
+        foreach (IGrouping<(string?, string), EtcdEndpointHealth> cluster in all.GroupBy(row => (row.StagingPath, $"{row.Topology}")))
+        {
+            string[] selected = [.. cluster.Select(row => row.Member!.Name)];
+            string covers = string.Join(", ", cluster.Intersect(rows).Select(row => row.Member));
+            string[] others = [.. cluster.First().Topology!.Members.Select(member => member.Name).Except(selected)];
+            if (others.Length > 0)
+            {
+                pipeline.WriteWarning($"The result covers only {covers}. Not selected: {string.Join(", ", others)}.");
+            }
+
+            covered.AddRange(cluster.Select(row => row with { UncheckedMembers = others }));
+        }
+
+        return [.. covered];
+    }
+
+    // This cmdlet is the last step of the guide, and the first that sees a new cluster with a quorum.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
         foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
         {
             try
             {
-                if (Staging != StagingUse.None && cluster.Key is ({ } topology, { } staging))
+                if (Staging == StagingUse.None || cluster.Key is not ({ ClusterId: null } topology, { } staging))
                 {
-                    TopologyRecorder.RecordFirstBuild(topology, staging, cluster, pipeline.WriteWarning);
+                    continue;
+                }
+
+                EtcdTopology built = TopologyRecorder.RecordFirstBuild(topology, staging, cluster, pipeline.WriteWarning);
+                if (built.ClusterId is not null)
+                {
+                    bool isComplete = cluster.Count(row => row.Healthy) == built.Members.Count;
+                    pipeline.WriteHost(FirstInstallation.NextSteps(built, staging, isComplete, canBootstrap: true), Activity);
                 }
             }
             catch (EtcdHaException e)
             {
-                // Failing to record the cluster ID is not an error, because a monitoring job may have only read access to the topology file
-                // and the staging folder.
+                // A monitoring job may have only read access to the topology file and the staging folder.
                 pipeline.WriteVerbose($"The cluster ID was not recorded: {e.Message}");
             }
         }
@@ -232,7 +297,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             : [.. rows.GroupBy(row => row.Topology!, ReferenceEqualityComparer.Instance)
                 .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
 
-    private void Report(EtcdEndpointHealth[] rows, bool isHealthy, IPipeline pipeline)
+    private void Report(EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, IPipeline pipeline)
     {
         foreach (EtcdEndpointHealth row in rows.Where(r => r.Warning.Length > 0))
         {
@@ -247,34 +312,47 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
                 + "Run Get-EtcdCertificate to list all certificates, and Update-EtcdCertificate to renew them.");
         }
 
-        if (Quiet)
+        WriteFinalResult(pipeline, rows.All(row => row.Healthy));
+        pipeline.WriteObjects(Quiet ? [] : rows);
+
+        // The cause of a failed start is reported even with -Quiet, because $false alone would not help the operator.
+        var errors = new HostErrors(pipeline);
+        bool isExplained = false;
+        foreach (EtcdEndpointHealth row in rows.Where(row => !row.Healthy))
         {
-            pipeline.WriteObject(isHealthy);
+            if (watches.GetValueOrDefault(row.Topology!)?.CauseOf(row.Member!) is { } failure)
+            {
+                errors.Write(failure, row.Member!, row.Member!.Name);
+                isExplained = true;
+            }
+        }
+
+        if (Quiet || !_waits || isExplained || rows.All(row => row.Healthy))
+        {
             return;
         }
 
-        pipeline.WriteObjects(rows);
-        if (_waits && !isHealthy)
-        {
-            string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
-            pipeline.WriteError(ErrorRecords.From(
-                new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology },
-                null));
-        }
+        string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
+        EtcdHaException error = FailedEarlier.Count > 0
+            ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", FailedEarlier)) { Subject = rows[0].Topology }
+            : new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
+        pipeline.WriteError(ErrorRecords.From(error, null));
     }
 
-    private void ShowProgress(IPipeline pipeline, IReadOnlyList<EtcdEndpointHealth> rows, TimeSpan waited)
+    private void ShowProgress(
+        IPipeline pipeline, IReadOnlyList<EtcdEndpointHealth> rows, Dictionary<EtcdTopology, StartWatch> watches, TimeSpan waited)
     {
         EtcdEndpointHealth waitsFor = rows.First(r => !r.Healthy);
+        string activity = watches[waitsFor.Topology!].ActivityOf(waitsFor.Member!) ?? waitsFor.Error;
         pipeline.WriteProgress(new ProgressRecord(
-            ActivityId, Activity, $"{rows.Count(r => r.Healthy)} of {rows.Count} healthy; {waitsFor.Member}: {waitsFor.Error}")
+            ActivityId, Activity, $"{rows.Count(r => r.Healthy)} of {rows.Count} healthy; {waitsFor.Member}: {activity}")
         {
             PercentComplete = (int)Math.Min(100, 100 * (waited / Timeout)),
             SecondsRemaining = Math.Max(0, (int)(Timeout - waited).TotalSeconds),
         });
     }
 
-    private async Task<EtcdClientCredentials> CredentialsAsync(MemberWork work, IPipeline pipeline, CancellationToken cancellationToken)
+    private async Task<EtcdClientCredentials> CredentialsAsync(MemberWork work, ClusterHosts hosts, CancellationToken cancellationToken)
     {
         try
         {
@@ -283,7 +361,6 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
-            await using var hosts = new ClusterHosts(Connector(pipeline), member => Targets.Resolve(member, work.Topology));
             string? only = Client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
             if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken, only) is { } found)
             {

@@ -54,5 +54,5 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

@@ -4,6 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.Target;
+using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -73,6 +74,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     /// <summary>Collects the hosts from the pipeline, so that their SSH host keys can be read later.</summary>
     protected override void ProcessRecord()
     {
+        this.RequireValid(Topology);
         if (ParameterSetName == OfCluster)
         {
             EtcdTopology topology = Topology;

@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -15,6 +16,14 @@ public abstract class SshCommand : MemberCommand
 {
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
+
+    /// <summary>
+    /// The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file
+    /// etcd.yaml in the current location.
+    /// </summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation, PSDefaultValue(Help = "./etcd.yaml")]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
     /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
@@ -44,6 +53,7 @@ public abstract class SshCommand : MemberCommand
     /// <inheritdoc/>
     protected sealed override void BeginProcessing()
     {
+        base.BeginProcessing();
         _connections = RunspaceConnections.Take();
         IsDryRun = !MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") || IsWhatIf;
         Begin();

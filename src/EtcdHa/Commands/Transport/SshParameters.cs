@@ -1,6 +1,7 @@
 using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Paths;
@@ -47,12 +48,13 @@ internal static class SshParameters
         new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
 
     /// <summary>
-    /// Creates an SSH connector that uses the cmdlet's PowerShell pipeline to prompt for key passphrases and to write log messages.
+    /// Creates an SSH connector that uses the cmdlet's PowerShell pipeline for prompts and log messages.
     /// </summary>
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);
-        return new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
+        var retrying = new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
+        return new UnknownHostKeys(retrying, question => pipeline.AskAsync("The keys of these SSH hosts are unknown", question));
     }
 
     /// <summary>Returns the user name to log in with. If both a user name and a credential are given, they must match.</summary>

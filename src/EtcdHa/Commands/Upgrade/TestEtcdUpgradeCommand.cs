@@ -75,5 +75,5 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
         cluster.Pipeline.WriteObjects(Quiet ? [] : checks);
     }
 
-    private protected override object? FinalResult(int failedClusters) => Quiet ? failedClusters == 0 : null;
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

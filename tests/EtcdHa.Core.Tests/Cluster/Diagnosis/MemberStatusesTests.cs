@@ -33,7 +33,7 @@ public sealed class MemberStatusesTests
         // Half-done joins.
         (CatchingUp, Down with { IsLearner = true, Health = Follows }, Host(2), ""),
         (NotStarted, Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
-        (JoinFailed, Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
+        (StartFailed, Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
 
         // Data that no start mends.
         (DataLost, Down, Host(null), ""),
@@ -63,7 +63,7 @@ public sealed class MemberStatusesTests
 
         EtcdMemberStatus found = MemberStatuses.Of(View(learner, Host(null)), Member, learner, log);
 
-        Assert.Equal(JoinFailed, found.State);
+        Assert.Equal(StartFailed, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
     }
 

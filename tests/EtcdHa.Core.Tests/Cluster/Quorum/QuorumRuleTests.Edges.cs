@@ -1,8 +1,8 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
-using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumAction;
+using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 

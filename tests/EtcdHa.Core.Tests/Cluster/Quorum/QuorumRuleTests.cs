@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
-using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumAction;
+using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumVerdict;
 using static EtcdHa.EtcdServingState;
 

@@ -158,7 +158,7 @@ public sealed class InstallProcedureTests
     public Task A_run_can_end_at_every_step(bool after) => A_run_that_ends_at_each_step_in_turn_is_finished_by_running_the_same_plan_again(after);
 
     [Fact]
-    public async Task A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
+    public async Task Fault02_A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();

@@ -70,6 +70,6 @@ public sealed class ReportJsonTests
         Assert.Equal(ulong.MaxValue, health.GetProperty("raftIndex").GetUInt64());
         Assert.Equal(0.0123, health.GetProperty("tookSeconds").GetDouble());
         Assert.Equal("2026-11-26T10:44:41Z", json.RootElement.GetProperty("origin").GetProperty("createdAt").GetString());
-        Assert.Equal("1.5", json.RootElement.GetProperty("schemaVersion").GetString());
+        Assert.Equal("2.0", json.RootElement.GetProperty("schemaVersion").GetString());
     }
 }

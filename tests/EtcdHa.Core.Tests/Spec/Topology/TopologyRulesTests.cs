@@ -43,7 +43,6 @@ public sealed class TopologyRulesTests
     [InlineData("-infra0-", "infra0")]
     [InlineData("infra0.", "infra0")]
     [InlineData("", "infra0")]
-    [InlineData("10.0.0.7", "infra0")]
     public void An_invalid_name_is_refused_with_a_valid_suggestion(string name, string suggestion)
     {
         EtcdTopologyException error = RefusedMember(new(name, "10.0.0.6"), "MemberNameInvalid");
@@ -51,6 +50,10 @@ public sealed class TopologyRulesTests
         Wording.Mentions(error.RecommendedAction, $" {suggestion}:");
         Assert.Equal(name, error.Subject);
     }
+
+    [Fact]
+    public void An_address_without_a_name_is_refused_with_the_notation_for_both()
+        => Wording.Mentions(RefusedMember(new("10.0.0.7", ""), "MemberNameIsAddress").RecommendedAction, "infra0=10.0.0.7");
 
     [Theory]
     [InlineData("localhost")]

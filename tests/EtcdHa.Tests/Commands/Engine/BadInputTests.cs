@@ -67,10 +67,14 @@ public sealed class BadInputTests : CommandTest
     [Fact]
     public void An_even_number_of_members_is_a_warning()
     {
-        ScriptResult result = Run("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.7) | New-EtcdTopology");
+        ScriptResult result = Run("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.7) | New-EtcdTopology -KubernetesVersion v1.36.3");
         Assert.Single(result.Output);
         Assert.Contains("2 members", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_default_Kubernetes_version_is_a_warning()
+        => Assert.Contains("-KubernetesVersion", Assert.Single(Run("New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8").Warnings), StringComparison.Ordinal);
 
     [Fact]
     public void A_bad_parameter_of_New_ends_the_script_under_Stop_and_is_caught_by_type()

@@ -9,7 +9,7 @@ public sealed class NonInteractiveTests : CommandTest
     [InlineData("New-EtcdKubeadmConfig -Confirm")]
     [InlineData("Export-EtcdTopology ./etcd.yaml -Confirm")]
     [InlineData("Backup-EtcdCluster ./backups -Confirm")]
-    [InlineData("Install-EtcdKubeletService -Confirm")]
+    [InlineData("Install-EtcdImage -Confirm")]
     public void A_confirmation_that_cannot_be_asked_names_the_switch_that_skips_it(string call)
     {
         PwshResult result = Pwsh.Run(

@@ -24,7 +24,7 @@ internal sealed class TestClusterWorkCommand : ClusterCommand
         return Task.CompletedTask;
     }
 
-    private protected override object? FinalResult(int failedClusters) => failedClusters;
+    private protected override object? FinalResult(bool hasSucceeded) => hasSucceeded;
 }
 
 /// <summary>Several clusters in one pipeline, without a staging folder. No host can be reached.</summary>
@@ -36,14 +36,14 @@ public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkC
 
     [Fact]
     public void Each_is_worked_on_with_its_own_members()
-        => Assert.Equal(["one0,one2", "two0,two2", "0"], Run(Two + "$one, $two | Test-ClusterWork -Member *[02]").Output.Select(o => o.ToString()));
+        => Assert.Equal(["one0,one2", "two0,two2", "True"], Run(Two + "$one, $two | Test-ClusterWork -Member *[02]").Output.Select(o => o.ToString()));
 
     [Fact]
     public void The_error_of_one_does_not_end_the_others()
     {
         ScriptResult result = Session.Invoke(Two + "$one, (New-EtcdMember broken 192.0.2.9 | New-EtcdTopology), $two | Test-ClusterWork");
 
-        Assert.Equal(["one0,one1,one2", "two0,two1,two2", "1"], result.Output.Select(o => o.ToString()));
+        Assert.Equal(["one0,one1,one2", "two0,two1,two2", "False"], result.Output.Select(o => o.ToString()));
         Assert.Equal("MemberRequired", Assert.IsType<EtcdTopologyException>(Assert.Single(result.Errors).Exception).ErrorId);
     }
 

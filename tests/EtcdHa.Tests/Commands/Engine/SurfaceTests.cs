@@ -32,7 +32,7 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void Force_exists_only_where_it_overwrites_a_local_file() => Assert.Equal(
-        ["Export-EtcdReport", "Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig"],
+        ["Export-EtcdReport", "Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
         Parameters.Where(p => p.Parameter.Name == "Force").Select(p => p.Cmdlet).Order(StringComparer.Ordinal));
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void A_mistyped_topology_path_is_reported_as_such() => Assert.IsType<EtcdTopologyException>(
-        Assert.Single(Session.Invoke("Backup-EtcdCluster ./etdc.yaml ./backups").Errors).Exception.InnerException!.InnerException);
+        Assert.Single(Session.Invoke("Backup-EtcdCluster ./etdc.yaml ./backups").Errors).Exception);
 
     [Theory]
     [InlineData("Uninstall-EtcdCluster")]

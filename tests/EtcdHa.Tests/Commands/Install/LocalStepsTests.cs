@@ -11,11 +11,12 @@ public sealed class LocalStepsTests : CommandTest
     [
         .. new[] { "infra0", "infra1", "infra2" }.SelectMany(m => new[]
         {
+            $"{m}/.kubeadmcfg.yaml.orig",
             $"{m}/kubeadmcfg.yaml", $"{m}/pki/apiserver-etcd-client.crt", $"{m}/pki/apiserver-etcd-client.key", $"{m}/pki/etcd/ca.crt",
             $"{m}/pki/etcd/healthcheck-client.crt", $"{m}/pki/etcd/healthcheck-client.key", $"{m}/pki/etcd/peer.crt", $"{m}/pki/etcd/peer.key",
             $"{m}/pki/etcd/server.crt", $"{m}/pki/etcd/server.key",
         }),
-        "pki/etcd/ca.crt", "pki/etcd/ca.key", "topology.yaml",
+        "pki/etcd/ca.crt", "pki/etcd/ca.key", "topology.yaml", ".topology.yaml.orig",
     ];
 
     [Fact]

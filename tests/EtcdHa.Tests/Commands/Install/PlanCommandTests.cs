@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;

@@ -49,6 +49,9 @@ public sealed class RecordedSettingsTests : CommandTest
         Run($"{Topology} | New-EtcdKubeadmConfig");
         File.AppendAllText(Folder["etcd-staging/topology.yaml"], "controlPlane: [cp1]\nbackupSchedule: {keepLast: 3}\n");
 
+        // A cmdlet that records these settings also updates the hidden copy.
+        File.Copy(Folder["etcd-staging/topology.yaml"], Folder["etcd-staging/.topology.yaml.orig"], overwrite: true);
+
         EtcdTopology used = All<EtcdKubeadmConfig>($"{Topology} -ControlPlane cp2 | New-EtcdKubeadmConfig")[0].Topology;
 
         Assert.Equal(["cp1", "cp2"], used.ControlPlane!.Select(h => h.HostName));

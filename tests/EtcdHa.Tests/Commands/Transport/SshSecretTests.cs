@@ -53,7 +53,8 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
         Assert.Equal(3, result.Errors.Count);
         Assert.All(result.Errors, error => Assert.Equal("SshIdentityFileEncrypted,EtcdHa.Commands.TestEtcdMemberFilesCommand", error.FullyQualifiedErrorId));
-        Assert.All(result.Errors, error => Assert.Contains("-KeyPassphrase", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal));
+        Assert.Contains("-KeyPassphrase", result.Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        Assert.All(result.Errors, error => Assert.Contains("-KeyPassphrase", ((EtcdHaException)error.Exception).RecommendedAction, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         RequireGone("^sleep 669");
         RequireUnlocked();
         EtcdRunJournal run = Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -Member infra0 -StagingPath $staging")
-            .First(r => r.Member is not null);
+            .SelectMany(r => r.Journals).First(r => r.Member is not null);
         Assert.Equal("Install-EtcdCluster", run.Command);
         Assert.NotEqual(EtcdRunState.Completed, run.State);
     }

@@ -13,7 +13,6 @@ internal static class HostChangingCommands
     // $member is the member that the situation is about. The lab's last host is spare. ./snapshot.db comes from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
     {
-        // First, because a row that records something in the topology makes the saved plan obsolete.
         ["Add-EtcdMember"] = "T | Add-EtcdMember infra4=10.0.0.10",
         ["Clear-EtcdAlarm"] = "T | Clear-EtcdAlarm",
         ["Copy-EtcdClientFiles"] = "T | Copy-EtcdClientFiles ubuntu@10.0.0.10",

@@ -224,7 +224,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             until grep -qs 'member count is unequal' /var/log/pods/*/etcd/*.log; do sleep 0.2; done
             """);
 
-        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.JoinFailed, TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.StartFailed, TimeSpan.FromMinutes(1)));
         Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
     }

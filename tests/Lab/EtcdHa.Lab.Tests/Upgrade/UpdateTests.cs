@@ -95,7 +95,9 @@ public sealed class UpdateTests(OwnClusters clusters)
             Assert.Equal(before, hosts.Select(h => h.Processes()));
         }
 
-        Assert.Equal(["3.5.30-0 v1.31.14", "3.5.30-0 v1.33.13"], Update(session, Command).Select(r => $"{r.Topology.ImageTag} {r.Topology.KubernetesVersion}"));
+        EtcdOperation upgrade = Update(session, Command).Single();
+        Assert.Equal(("3.5.30-0", "v1.33.13"), (upgrade.Topology.ImageTag, upgrade.Topology.KubernetesVersion));
+        Assert.Equal(2, upgrade.Phases.Count(phase => phase.Id.StartsWith("update-members/", StringComparison.Ordinal)));
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Versions(session));
         Assert.All(hosts, host => Assert.Contains("/readyz", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal));
 
@@ -121,7 +123,7 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
         ScriptResult paused = session.Run(Command, Patience);
-        Assert.Equal(["ManifestRolledBack", "UpgradePaused"], paused.ErrorIds);
+        Assert.Equal(["ManifestRolledBack", "MemberSkipped", "UpgradePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Failed, paused.As<EtcdOperation>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
 

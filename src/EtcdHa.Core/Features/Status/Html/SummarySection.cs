@@ -19,7 +19,7 @@ internal static class SummarySection
             <section id="summary" aria-label="Summary">
             <div class="tiles">
             {Health(report)}{Changes(report.Summary)}{Files(report)}{Expiry(report.Summary)}</div>
-            {Findings(report)}{Join(report.Summary.Notes.Select(Note))}</section>
+            {Findings(report)}{Join(report.Summary.Notes.Select(AsSentence).Select(Note))}</section>
 
             """);
     }
@@ -94,4 +94,6 @@ internal static class SummarySection
         Markup steps = Join(finding.NextSteps.Select(step => Of($"<br/>{step}")));
         return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Text}{steps}</span></li>\n");
     }
+
+    private static string AsSentence(string note) => $"Note: {note.TrimEnd('.')}.";
 }

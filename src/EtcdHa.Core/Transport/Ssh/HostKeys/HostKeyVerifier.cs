@@ -1,4 +1,3 @@
-using System.Globalization;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Target;
 
@@ -150,10 +149,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
 
     private EtcdSshHostKeyException Unknown(SshHostKey key)
     {
-        string scan = PosixShell.Join("ssh-keyscan", "-p", target.Port.ToString(CultureInfo.InvariantCulture), target.HostName);
-        return Error(
-            EtcdError.SshHostKeyUnknown, target.ToString(), key.Type, key.Fingerprint, string.Join(", ", target.KnownHostsFiles),
-            target.HostKeyAlias is null ? scan : $"{scan} | {PosixShell.Join("sed", $"s/^[^ ]*/{target.KnownHostsName}/")}");
+        // A host counts as known if known_hosts lists a CA for it.
+        KnownHostsName name = target.KnownHostsName;
+        bool mayTrust = target.KnownHostsFiles.Count > 0 && name.IsRecordable && !knownHosts.HasCa(name);
+        return new(EtcdError.SshHostKeyUnknown, target.ToString(), key.Type, key.Fingerprint, string.Join(", ", target.KnownHostsFiles))
+        {
+            KnownHostsLine = mayTrust ? $"{KnownHostsEntry.HostField(name, target.HashKnownHosts)} {key}" : null,
+        };
     }
 
     private EtcdSshHostKeyException Invalid(SshCertificate certificate, string problem) =>

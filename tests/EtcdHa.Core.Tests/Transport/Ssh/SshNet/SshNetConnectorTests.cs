@@ -67,12 +67,12 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
             sshd.Target() with { KnownHostsFiles = [sshd.PathOf("no-such-file")] }, "SshHostKeyUnknown");
 
         Assert.Contains($"ssh-ed25519, fingerprint {fingerprint}", error.Message, StringComparison.Ordinal);
-        Assert.Contains($"ssh-keyscan -p {sshd.Port} 127.0.0.1", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.StartsWith("[127.0.0.1]:", error.KnownHostsLine, StringComparison.Ordinal);
         Assert.False(File.Exists(sshd.PathOf("no-such-file")));
 
         error = await Refused<EtcdSshHostKeyException>(
             sshd.Target() with { KnownHostsFiles = [sshd.PathOf("no-such-file")], HostKeyAlias = "etcd-a" }, "SshHostKeyUnknown");
-        Assert.Contains("127.0.0.1 | sed 's/^[^ ]*/etcd-a/'", error.RecommendedAction, StringComparison.Ordinal);
+        Assert.StartsWith("etcd-a ssh-ed25519 ", error.KnownHostsLine, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>
+/// Watches the kubelet and etcd on the hosts while a command waits for members to become healthy, so that it can stop as soon as waiting
+/// is futile.
+/// </summary>
+internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, TimeProvider clock)
+{
+    // Most members start within the first delay, and inspections would only slow them down.
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1.5);
+
+    private readonly long _startedAt = clock.GetTimestamp();
+    private readonly ConcurrentDictionary<string, Sighting> _sightings = new(StringComparer.Ordinal);
+
+    /// <summary>Whether so many members have failed that the others cannot reach a quorum.</summary>
+    public bool IsQuorumImpossible
+        => !QuorumRule.IsMajority(topology.Members.Count(member => FailureOf(member) is null), topology.Members.Count);
+
+    /// <summary>Returns why a member cannot start; null if it may still start.</summary>
+    public EtcdHostException? FailureOf(EtcdMember member)
+        => _sightings.GetValueOrDefault(member.Name) is { IsRepeated: true } ? CauseOf(member) : null;
+
+    /// <summary>Returns why a member was not running at the last inspection, even if it may still start; null if unknown.</summary>
+    public EtcdHostException? CauseOf(EtcdMember member) => _sightings.GetValueOrDefault(member.Name)?.Start?.Cause;
+
+    /// <summary>Returns what a member's host was last seen doing; null if unknown.</summary>
+    public string? ActivityOf(EtcdMember member) => _sightings.GetValueOrDefault(member.Name)?.Start?.Activity;
+
+    /// <summary>Inspects the hosts of the members that do not respond, unless they were inspected a moment ago.</summary>
+    public Task PollAsync(IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
+        => Task.WhenAll(rows.Select(row => PollAsync(row, cancellationToken)));
+
+    private async Task PollAsync(EtcdEndpointHealth row, CancellationToken cancellationToken)
+    {
+        EtcdMember member = row.Member!;
+        if (row.Healthy || row.MemberId is not null)
+        {
+            _sightings.TryRemove(member.Name, out _);
+            return;
+        }
+
+        // A host that could not be inspected is not tried again, because it may block a workstation after several failed logins.
+        Sighting? last = _sightings.GetValueOrDefault(member.Name);
+        bool isDue = last is null
+            ? clock.GetElapsedTime(_startedAt) >= FirstDelay
+            : last.Start is not null && clock.GetElapsedTime(last.At) >= Interval;
+        if (isDue)
+        {
+            EtcdStart? start = await new UnhealthyReasons(hosts).StartAsync(topology, member, cancellationToken);
+            _sightings[member.Name] = new(start, clock.GetTimestamp(), last is not null && start is not null && Repeats(last, start));
+        }
+    }
+
+    // One sighting is not enough, because a kubelet or an etcd may just be restarting. An exit for an unknown reason must happen again
+    // during the wait, because its cause may have been fixed since.
+    private static bool Repeats(Sighting last, EtcdStart now)
+    {
+        bool exitsAlike = now.LastExit is not null && last.Start!.LastExit is not null && now.Activity == last.Start.Activity;
+        return (now.HasFailed && last.Start!.HasFailed) || (exitsAlike && (last.IsRepeated || now.LastExit != last.Start!.LastExit));
+    }
+
+    private sealed record Sighting(EtcdStart? Start, long At, bool IsRepeated);
+}

@@ -1,0 +1,43 @@
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Install;
+
+/// <summary>The message that ends the installation of a new cluster.</summary>
+internal static class FirstInstallation
+{
+    public static string NextSteps(EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap)
+    {
+        var folder = new StagingFolder(stagingPath);
+        string state = isComplete ? "is installed" : "has a quorum, but not all members are healthy";
+        List<string> lines = [$"The new cluster {topology} {state}."];
+        if (folder.Files.Exists(folder.CaKeyPath))
+        {
+            string copy = topology.Members.FirstOrDefault(topology.HoldsCaKey) is { } holder ? $", and on {holder}" : "";
+            lines.Add($"The CA key is in {folder.CaKeyPath}{copy}. Keep a copy in a safe place: it is needed to renew certificates "
+                + "and to add members, and it gives full access to etcd.");
+        }
+
+        lines.Add(isComplete ? "Next steps:" : "Next steps, when all members are healthy:");
+        if (canBootstrap)
+        {
+            Add("Keep the members from starting an empty cluster if they lose their data", "Install-EtcdCluster", "-DisableBootstrap");
+        }
+
+        Add("Copy the client certificate to the control plane hosts", "Copy-EtcdClientFiles", "-SshTarget <user@host>");
+        if (topology.BackupSchedule is null)
+        {
+            Add("Schedule backups", "Register-EtcdBackupSchedule", "");
+        }
+
+        return string.Join('\n', lines.SelectMany(TerminalText.Wrap));
+
+        void Add(string step, string cmdlet, string arguments)
+        {
+            bool isDefaultFolder = Path.Join(Path.GetDirectoryName(topology.Path), CommandText.StagingName) == stagingPath;
+            string staging = isDefaultFolder ? "" : $"-StagingPath {CommandText.Quote(stagingPath)} ";
+            lines.Add($"  - {step}:");
+            lines.Add($"      {CommandText.For(topology, cmdlet, staging + arguments)}");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using System.Text.RegularExpressions;
+
+namespace EtcdHa;
+
+/// <summary>Recognizes messages that report the same problem on different hosts.</summary>
+internal static partial class SameCause
+{
+    /// <summary>Returns a message without the parts that differ from host to host.</summary>
+    public static string KeyOf(string message, string host)
+    {
+        string unnamed = Regex.Replace(message, $@"(?<![\w-]){Regex.Escape(host)}(?![\w-])", "*");
+        return HostSpecific().Replace(unnamed.StartsWith("*: ", StringComparison.Ordinal) ? unnamed[3..] : unnamed, "*");
+    }
+
+    /// <summary>Groups items by the cause in their messages. Items without a host are grouped only with identical messages.</summary>
+    public static IEnumerable<IGrouping<string, T>> Group<T>(IEnumerable<T> items, Func<T, string?> host, Func<T, string> message)
+        => items.GroupBy(item => host(item) is { } name ? KeyOf(message(item), name) : message(item));
+
+    /// <summary>Returns the first message of each cause, followed by the other hosts that have the same problem.</summary>
+    public static IEnumerable<string> Merge<T>(IEnumerable<T> items, Func<T, string?> host, Func<T, string> message) =>
+        from same in Group(items, host, message)
+        let others = string.Join(", ", same.Select(host).Distinct().Skip(1))
+        select others.Length == 0 ? message(same.First()) : $"{message(same.First()).TrimEnd('.')}. The same happened on {others}.";
+
+    // Fingerprints, IP addresses with the source port of a connection, container and pod IDs, and times.
+    [GeneratedRegex(
+        @"SHA256:[\w+/]+|(\b\d{1,3}(\.\d{1,3}){3}|\[[0-9a-f:]+\])(:[3-6]\d{4})?|\b[0-9a-f]{32,}\b|\d\d:\d\d:\d\d(\.\d+)?",
+        RegexOptions.CultureInvariant)]
+    private static partial Regex HostSpecific();
+}

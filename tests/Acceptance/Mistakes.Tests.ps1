@@ -1,0 +1,217 @@
+#requires -Version 7.4
+# The README's pipeline with the mistakes of a new user. The first error must name the cause, and its advice must lead to a healthy cluster.
+
+BeforeAll {
+    . $PSScriptRoot/Lab.ps1
+    Import-Module EtcdHa
+
+    # Returns the health, the errors, the warnings, the host messages and the duration of the README's pipeline.
+    function Invoke-Guide {
+        $clock = [Diagnostics.Stopwatch]::StartNew()
+        $all = & {
+            $ErrorActionPreference = 'Continue'
+            try {
+                Import-EtcdTopology ./etcd.yaml | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet |
+                    Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Quiet
+            }
+            catch { $_ }
+        } *>&1
+        @{
+            Healthy  = $all | Where-Object { $_ -is [bool] }
+            Errors   = @($all | Where-Object { $_ -is [Management.Automation.ErrorRecord] })
+            Warnings = @($all | Where-Object { $_ -is [Management.Automation.WarningRecord] }).Message -join "`n"
+            Messages = @($all | Where-Object { $_ -is [Management.Automation.InformationRecord] }) -join "`n"
+            Seconds  = $clock.Elapsed.TotalSeconds
+        }
+    }
+
+    function Assert-GuideSucceeds {
+        $run = Invoke-Guide
+        $run.Errors | Should -BeNullOrEmpty
+        $run.Healthy | Should -BeTrue
+    }
+
+    # Pastes the command that ends an error's advice.
+    function Invoke-Advice($Failure) { . ([scriptblock]::Create(($Failure.ErrorDetails.RecommendedAction -split "`n")[-1])) }
+
+    function Edit-File($Path, $Pattern, $Replacement) {
+        Get-Item $Path | ForEach-Object { (Get-Content $_ -Raw) -replace $Pattern, $Replacement | Set-Content $_ -NoNewline }
+    }
+
+    function Get-ErrorId($Failure) { $Failure.FullyQualifiedErrorId -replace ',.*' }
+}
+
+Describe 'An edited file in the staging folder' -Tag Core {
+    BeforeEach {
+        Push-Location (New-Item -ItemType Directory (Join-Path $TestDrive (New-Guid)))
+        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml
+        $null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdStaticPodManifest
+    }
+
+    AfterEach { Pop-Location }
+
+    It 'is refused with its difference, and the advised command makes the certificates follow it' {
+        Edit-File ./etcd-staging/*/kubeadmcfg.yaml 'serverCertSANs:' "serverCertSANs:`n        - etcd.example.com"
+
+        { New-EtcdKubeadmConfig ./etcd.yaml } | Should -Throw -ErrorId 'StagedFileEdited,*'
+        $failure = { New-EtcdCertificateSet ./etcd.yaml } | Should -Throw -ErrorId 'StagedFileEdited,*' -PassThru
+        $failure.Exception.Message | Should -Match '(?m)^\+ +- etcd\.example\.com'
+        Invoke-Advice $failure
+
+        $server = (New-EtcdCertificateSet ./etcd.yaml -Member b).Certificates | Where-Object Name -EQ etcd/server
+        "$($server.SubjectAlternativeName)" | Should -Match 'etcd\.example\.com'
+        (Import-EtcdTopology ./etcd.yaml).ServerCertSans | Should -Be etcd.example.com
+    }
+}
+
+Describe 'The pipeline of the guide' {
+    BeforeEach {
+        Assert-InsideLab
+        Invoke-Lab reset
+        Push-Location (New-Item -ItemType Directory (Join-Path $TestDrive (New-Guid)))
+        Copy-Item $env:ETCDHA_LAB_KNOWN_HOSTS ./known_hosts
+        $topology = New-LabTopology -WarningAction SilentlyContinue
+        $first, $second, $third = $topology.Members
+        $topology | Export-EtcdTopology ./etcd.yaml
+        Edit-File ./etcd.yaml ([regex]::Escape($env:ETCDHA_LAB_KNOWN_HOSTS)) './known_hosts'
+    }
+
+    AfterEach { Pop-Location }
+
+    It 'is not healthy if one host drops out early, and names that member' {
+        Set-Content ./known_hosts (Get-Content ./known_hosts | Where-Object { $_ -notmatch [regex]::Escape($third.Address) })
+
+        $run = Invoke-Guide
+
+        $run.Healthy | Should -BeExactly $false
+        $run.Warnings | Should -Match "Test-EtcdClusterHealth skips $third"
+        Invoke-Advice $run.Errors[0]
+        Assert-GuideSucceeds
+    }
+
+    It 'gives one command that trusts all unknown hosts, and says once where the CA key is' {
+        Edit-File ./etcd.yaml '\./known_hosts' './new/known_hosts'
+
+        $run = Invoke-Guide
+
+        $run.Healthy | Should -BeExactly $false
+        $run.Errors.ForEach({ Get-ErrorId $_ }) | Should -Be (@('SshHostKeyUnknown') * 3)
+        "$($run.Errors[2])" | Should -BeExactly "${third}: the same error as on $first."
+        Invoke-Advice $run.Errors[0]
+        $run = Invoke-Guide
+        $run.Healthy | Should -BeTrue
+        $run.Messages | Should -Match '(?s)ca\.key.*-DisableBootstrap.*Copy-EtcdClientFiles.*Register-EtcdBackupSchedule'
+        (Invoke-Guide).Messages | Should -BeNullOrEmpty
+    }
+
+    It 'covers only the selected members, and says so' {
+        Assert-GuideSucceeds
+
+        $row = Install-EtcdStaticPod ./etcd.yaml | Where-Object Member -EQ $second.Name | Test-EtcdClusterHealth -WarningVariable warned 3>$null
+
+        $row.Healthy | Should -BeTrue
+        $row.UncheckedMembers | Should -Be $first.Name, $third.Name
+        "$warned" | Should -Match "covers only $second"
+    }
+
+    It 'installs a flag from an edited kubeadmcfg.yaml after the advised command' {
+        $null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet
+        Edit-File ./etcd-staging/*/kubeadmcfg.yaml 'extraArgs:' "extraArgs:`n        - name: quota-backend-bytes`n          value: '4294967296'"
+
+        $failure = { Copy-EtcdMemberFiles ./etcd.yaml -ErrorAction Stop } | Should -Throw -ErrorId 'StagedFileEdited,*' -PassThru
+
+        Invoke-Advice $failure
+        Assert-GuideSucceeds
+        Invoke-Lab ssh $third.Name 'sudo cat /etc/kubernetes/manifests/etcd.yaml' | Out-String | Should -Match 'quota-backend-bytes=4294967296'
+    }
+
+    It 'explains <Id> within 30 s, also in the status, and succeeds without a prompt after the correction' -Tag FirstStart -ForEach @(
+        @{ Id = 'ImageNotPulled'; Cause = 'etcd:3.5.99-0'; Pattern = 'imageTag: .*'; Mistake = 'imageTag: 3.5.99-0' }
+        @{ Id = 'FlagRejected'; Cause = 'quota-backend-byte'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraArgs:`n  quota-backend-byte: '1'" }
+        @{ Id = 'StartCrashed'; Cause = '1d'; Pattern = 'imageTag: .*'; Mistake = "`$0`nextraArgs:`n  auto-compaction-retention: 1d" }
+    ) {
+        $correct = Get-Content ./etcd.yaml -Raw
+        Edit-File ./etcd.yaml $Pattern $Mistake
+
+        $run = Invoke-Guide
+
+        $run.Healthy | Should -BeExactly $false
+        Get-ErrorId $run.Errors[0] | Should -Be $Id
+        "$($run.Errors[0])" | Should -Match $Cause
+        $run.Seconds | Should -BeLessThan 30
+        $finding = (Get-EtcdCluster 3>$null).Findings[0]
+        $finding.Id | Should -Be NeverStarted
+        $finding.Evidence | Should -Match $Cause
+        (Get-EtcdMember 3>$null).State | Should -Be StartFailed, StartFailed, StartFailed
+        Set-Content ./etcd.yaml $correct
+        Assert-GuideSucceeds
+    }
+
+    It 'does not report lost data if only one member has never started' {
+        $correct = Get-Content ./etcd.yaml -Raw
+        Edit-File ./etcd.yaml "(?m)^( *)address: $($third.Address)" "`$0`n`$1extraArgs: {quota-backend-bytes: 8GB}"
+
+        { Install-EtcdCluster ./etcd.yaml -Confirm:$false 3>$null 6>$null } | Should -Throw -ErrorId 'FlagRejected,*'
+
+        (Get-EtcdMember 3>$null).State | Should -Be Healthy, Healthy, StartFailed
+        $finding = (Get-EtcdCluster 3>$null).Findings | Where-Object Member -EQ $third.Name | Select-Object -First 1
+        $finding.Evidence | Should -Match 8GB
+        Set-Content ./etcd.yaml $correct
+        $advised = $finding.Actions.Command | Where-Object { $_ } | Select-Object -First 1
+        $null = & ([scriptblock]::Create("$advised -Confirm:`$false")) 3>$null 6>$null
+        Test-EtcdClusterHealth -Quiet | Should -BeTrue
+    }
+
+    It 'explains a port that another process uses' -Tag FirstStart {
+        $listener = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 2380, Listen => 1) or die; sleep 300'
+        Invoke-Lab ssh $second.Name "sudo systemd-run --collect --unit squatter perl -e '$listener'"
+        try { $run = Invoke-Guide } finally { Invoke-Lab ssh $second.Name 'sudo systemctl stop squatter' }
+
+        $run.Healthy | Should -BeExactly $false
+        Get-ErrorId $run.Errors[0] | Should -Be PortTaken
+        "$($run.Errors[0])" | Should -Match "$second.* 2380"
+        Assert-GuideSucceeds
+    }
+
+    It 'explains a kubelet that crashes' -Tag FirstStart {
+        $null = Install-EtcdKubeletService ./etcd.yaml | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles
+        Invoke-Lab ssh $second.Name 'sudo rm /etc/kubernetes/kubelet-etcd.yaml; sudo systemctl restart kubelet'
+
+        $healthy = Install-EtcdStaticPod ./etcd.yaml -ErrorVariable failed -ErrorAction SilentlyContinue 3>$null |
+            Test-EtcdClusterHealth -Wait -Quiet -ErrorVariable +failed -ErrorAction SilentlyContinue 3>$null 6>$null
+
+        $healthy | Should -BeExactly $false
+        "$($failed[0])" | Should -Match "$second.*kubelet is not running"
+        Assert-GuideSucceeds
+    }
+
+    It 'names a wrong SSH user' {
+        Edit-File ./etcd.yaml 'user: ubuntu' 'user: debian'
+
+        $run = Invoke-Guide
+
+        Get-ErrorId $run.Errors[0] | Should -Be SshAuthenticationFailed
+        "$($run.Errors[0])" | Should -Match debian
+        Edit-File ./etcd.yaml 'user: debian' 'user: ubuntu'
+        Assert-GuideSucceeds
+    }
+
+    It 'names the step that was left out' {
+        $null = New-EtcdKubeadmConfig ./etcd.yaml | Copy-EtcdMemberFiles -ErrorVariable failed -ErrorAction SilentlyContinue
+
+        $failed[0].ErrorDetails.RecommendedAction | Should -Match New-EtcdCertificateSet
+        "$($failed[1])" | Should -BeExactly "${second}: the same error as on $first."
+        Assert-GuideSucceeds
+    }
+
+    It 'suggests the field for a misspelled one in the topology file' {
+        Edit-File ./etcd.yaml 'user: ubuntu' 'usr: ubuntu'
+
+        $failure = { Install-EtcdKubeletService ./etcd.yaml } | Should -Throw -PassThru
+
+        "$failure" | Should -BeLike "*etcd.yaml*Did you mean 'user'?*"
+        "$failure" | Should -Not -Match 'transformation|\?\.'
+        Edit-File ./etcd.yaml 'usr: ubuntu' 'user: ubuntu'
+        Assert-GuideSucceeds
+    }
+}
