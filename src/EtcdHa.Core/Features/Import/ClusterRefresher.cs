@@ -182,7 +182,7 @@ internal sealed class ClusterRefresher(
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
     {
         string id = cluster.Id;
-        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(HostsOfCluster(id));
+        var configured = ConfiguredMembers(HostsOfCluster(id));
         await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
         configured = ConfiguredMembers(HostsOfCluster(id));
         IReadOnlyList<EtcdClusterMember>?[] lists = await Task.WhenAll(

@@ -118,11 +118,11 @@ internal sealed record InstallCheck
     }
 
     // A member that keeps crashing, for example because its disk is full, can pass a health check between two crashes.
-    private static Task RequireNoFurtherCrashAsync(
+    private static async Task RequireNoFurtherCrashAsync(
         ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
     {
         QuorumGuard guard = context.NewQuorumGuard();
-        return Task.WhenAll(members.Where(member => planned.FactsOf(member).Etcd.HasExited)
+        await Task.WhenAll(members.Where(member => planned.FactsOf(member).Etcd.HasExited)
             .Select(member => guard.AwaitProcessAsync(member, context.Settings.StabilityPeriod, planned.ObservedAt, cancellationToken)));
     }
 

@@ -114,7 +114,7 @@ public sealed class InstallerTests
     {
         await using TestCluster cluster = await CreateAsync(3);
 
-        EtcdOperation run = await InstallAsync(cluster, new FakeHealth(), _ => Task.Run(() => cluster["infra2"].Install("mv", "case $* in *server.key*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"")));
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth(), token => Task.Run(() => cluster["infra2"].Install("mv", "case $* in *server.key*) exit 1 ;; esac; exec /usr/bin/mv \"$@\""), token));
 
         Assert.Equal((EtcdRunOutcome.Failed, EtcdPhaseOutcome.NotStarted), (run.Outcome, run.Phases[^1].Outcome));
         Assert.True(File.Exists(cluster["infra1"][MemberSteps.ManifestPath]));
