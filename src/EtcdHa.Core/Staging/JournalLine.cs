@@ -11,7 +11,7 @@ internal sealed record JournalLine
 
     /// <summary>
     /// The event that this journal line records. The values are <c>run</c> (a cmdlet started), <c>step</c> (a phase started),
-    /// <c>done</c> (a phase ended), <c>end</c> (a cmdlet ended) and <c>noted</c> (the user was told that a cmdlet had been
+    /// <c>done</c> (a phase finished), <c>end</c> (a cmdlet finished) and <c>noted</c> (a warning reported that a cmdlet had been
     /// interrupted).
     /// </summary>
     public required string Kind { get; init; }

@@ -1,7 +1,6 @@
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
@@ -47,7 +46,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
         }
 
         // The same edit in the files of all members is shown once.
-        IEnumerable<string> diffs = edits.GroupBy(edit => (edit.Kind, Lines: ChangedLines(edit.Diff)))
+        IEnumerable<string> diffs = edits.GroupBy(edit => (edit.Kind, Lines: string.Join('\n', TextDiff.ChangedLines(edit.Diff))))
             .Select(same => $"{string.Join('\n', same.Select(edit => edit.Path))}\n{same.First().Diff}");
         string import = CommandText.For(topology, "New-EtcdKubeadmConfig", $"-StagingPath {CommandText.Quote(stagingPath)} -ImportEdits");
 
@@ -104,7 +103,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
 
     private static bool IsGenerated(GeneratedFile kind, EtcdTopology topology, EtcdMember member, string text)
     {
-        bool hasShortForm = kind == GeneratedFile.KubeadmConfig && KubeadmApiVersions.Of(topology) is "v1beta1" or "v1beta2";
+        bool hasShortForm = kind == GeneratedFile.KubeadmConfig && KubeadmConfigWriter.CanOmitInitConfiguration(topology);
         return AreEqual(text, Generate(kind, topology, member))
             || (hasShortForm && AreEqual(text, KubeadmConfigWriter.Write(topology, member, clusterConfigurationOnly: true)));
     }
@@ -112,6 +111,4 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
     // An editor may add a byte order mark, or change the line endings.
     private static bool AreEqual(string text, string? other)
         => text.TrimStart('\uFEFF').ReplaceLineEndings("\n").TrimEnd() == other?.TrimEnd();
-
-    private static string ChangedLines(string diff) => string.Join('\n', diff.Split('\n').Where(line => line is ['+' or '-', ..]));
 }

@@ -8,7 +8,7 @@ internal sealed class ParallelRestarts(IReadOnlyList<EtcdMember> members)
 {
     private readonly Dictionary<string, Restart> _restarts = members.ToDictionary(member => member.Name, _ => new Restart());
 
-    /// <summary>Starts all restarts, and waits until each has ended or paused.</summary>
+    /// <summary>Starts all restarts, and waits until each has finished or paused.</summary>
     /// <param name="restart">Restarts one member, and returns whether it succeeded.</param>
     /// <returns>The members that have paused.</returns>
     public async Task<List<EtcdMember>> RunAsync(Func<EtcdMember, Task<bool>> restart)

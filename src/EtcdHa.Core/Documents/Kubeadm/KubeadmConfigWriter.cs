@@ -49,11 +49,13 @@ internal static class KubeadmConfigWriter
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
-        if (clusterConfigurationOnly && KubeadmApiVersions.Of(topology) is not ("v1beta1" or "v1beta2") and string api)
+        if (clusterConfigurationOnly && !CanOmitInitConfiguration(topology))
         {
-            throw new EtcdTopologyException(EtcdError.ClusterConfigurationOnlyUnsupported, api);
+            throw new EtcdTopologyException(EtcdError.ClusterConfigurationOnlyUnsupported, KubeadmApiVersions.Of(topology));
         }
     }
+
+    public static bool CanOmitInitConfiguration(EtcdTopology topology) => KubeadmApiVersions.Of(topology) is "v1beta1" or "v1beta2";
 
     internal static void Head(YamlLines yaml, string apiVersion, string kind)
     {

@@ -28,6 +28,9 @@ internal static partial class TextDiff
             .Select(line => line[0] == '@' ? $"{Header(line)}\n" : $"{line[0]}{WithoutSecret(line[1..])}\n"));
     }
 
+    /// <summary>Returns the added and removed lines of a diff from <see cref="Unified"/>, with their signs.</summary>
+    public static IEnumerable<string> ChangedLines(string diff) => diff.Split('\n').Where(line => line is ['+' or '-', ..]);
+
     // Corrects the line number in a diff's hunk header when one of the texts is empty. The DiffPlex library writes line 1 in that case, but
     // diff(1) and patch(1) use line 0.
     private static string Header(string line)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
@@ -45,7 +46,7 @@ internal static class PlanText
         IEnumerable<string> diffs =
             from step in plan.Steps
             where step.HostName is not null && step.Component != EtcdComponent.Files
-            let lines = step.Diff.Split('\n').Where(line => line is ['+' or '-', ..]).Select(line => $"  {line[0]} {line[1..].Trim()}")
+            let lines = TextDiff.ChangedLines(step.Diff).Select(line => $"  {line[0]} {line[1..].Trim()}")
             where lines.Any()
             group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
             select $"{string.Join(", ", same)}: {same.Key.Target}\n{same.Key.Lines}";

@@ -24,7 +24,7 @@ internal sealed class PlannedSteps(IReadOnlyList<EtcdPlanStep> steps, string hos
         changed();
         foreach (EtcdPlanStep step in changes.Select(StepOf))
         {
-            log($"Step {step.Number} has ended: {step}");
+            log($"Step {step.Number} has finished: {step}");
         }
 
         return Task.CompletedTask;

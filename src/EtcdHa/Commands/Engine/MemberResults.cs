@@ -4,7 +4,7 @@ using EtcdHa.Async;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// Holds the results of one step of the guide until the step has ended, and then adds the members that have dropped out to each result. A
+/// Holds the results of one step of the guide until the step finishes, and then adds the members that have dropped out to each result. A
 /// member that fails has no result of its own, so the next cmdlet could not tell it from a member that the operator has filtered out.
 /// </summary>
 internal sealed class MemberResults(string command, IReadOnlyList<MemberWork> selected, IReadOnlyList<EtcdFailedMember> failedEarlier)

@@ -129,7 +129,7 @@ public sealed class InstallProcedureTests
             bool reached = false;
             void Cut(string line)
             {
-                if (line.Contains(after ? " has ended: " : " is starting: ", StringComparison.Ordinal) && line.EndsWith(" " + target, StringComparison.Ordinal))
+                if (line.Contains(after ? " has finished: " : " is starting: ", StringComparison.Ordinal) && line.EndsWith(" " + target, StringComparison.Ordinal))
                 {
                     reached = true;
                     throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, "workstation", "switched off");
