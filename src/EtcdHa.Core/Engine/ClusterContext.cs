@@ -112,8 +112,8 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>
-    /// Restarts or stops the given members one at a time, using <see cref="QuorumGuard.RollAsync"/>. If restarting or stopping a member
-    /// fails, the remaining members are skipped. The failed member and the skipped members are reported to
+    /// Restarts or defragments the given members one at a time, using <see cref="QuorumGuard.RollAsync"/>. If this fails on one
+    /// member, the remaining members are skipped. The failed member and the skipped members are reported to
     /// <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     public Task RollAsync(
@@ -132,7 +132,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
-            Events.Progress(member, step == EtcdQuorumAction.Restart ? "Restarting" : "Stopping");
+            Events.Progress(member, step == EtcdQuorumAction.Defragment ? "Defragmenting" : "Restarting");
             await disrupt(member, token);
             Events.Progress(member, "Done");
         }

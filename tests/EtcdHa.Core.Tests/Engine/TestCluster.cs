@@ -69,6 +69,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public ConcurrentQueue<string> Warnings { get; } = [];
 
+    public List<string> Notices { get; } = [];
+
     public List<PlanPrompt> Prompts { get; } = [];
 
     public RunEvents Events => new() { HostFailed = (member, error) => Failures[member] = error };
@@ -177,7 +179,7 @@ internal sealed class TestCluster : IAsyncDisposable
         ClusterContext context = Context(hosts, health).WithRun() with
         {
             Settings = Settings with { MayLoseQuorum = mayLoseQuorum },
-            Events = new() { Verbose = verbose ?? (_ => { }), Warning = Warnings.Enqueue },
+            Events = new() { Verbose = verbose ?? (_ => { }), Warning = Warnings.Enqueue, Notice = Notices.Add },
         };
         try
         {

@@ -37,7 +37,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
     private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
 
-    /// <summary>Inspects the staging folder, the hosts and the running cluster, and creates an installation plan.</summary>
+    /// <summary>Inspects the staging folder, the hosts and the running cluster, creates a plan, and reports its warnings.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
     /// contacted.</exception>
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
@@ -112,6 +112,11 @@ internal sealed class ClusterPlanner(ClusterContext context)
         }
 
         EtcdPlan plan = Plan(request, staged, [.. allFacts.Where(changes.ContainsKey).Select(facts => changes[facts])], decisions, now);
+        foreach (string warning in warnings)
+        {
+            context.Events.Warning(warning);
+        }
+
         return new(request, plan with { Warnings = warnings }, staged, allFacts, observedAt);
     }
 

@@ -60,14 +60,8 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
             ? CaKeyPlacement.Choose(request.Topology, request.StagingPath, Context.Guard!.Facts, Context.Events.Warning)
             : request.Topology;
         RunEvents events = Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) };
-        PlanningResult planned = await new ClusterPlanner(Context.With(events)) { Only = component }
+        return await new ClusterPlanner(Context.With(events)) { Only = component }
             .PlanAsync(request with { Topology = topology }, cancellationToken);
-        foreach (string warning in planned.Plan.Warnings)
-        {
-            Context.Events.Warning(warning);
-        }
-
-        return planned;
     }
 
     private void RecordCaKeyHost(string? host) => Topology =

@@ -71,10 +71,6 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             await new ClusterPlanner(Context).PlanAsync(request with { Topology = topology, Keys = _keys }, cancellationToken);
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
         PlanDrift.ThrowIfDrifted(_shown ??= plan, plan);
-        foreach (string warning in plan.Warnings)
-        {
-            Context.Events.Warning(warning);
-        }
 
         // -WhatIf shows a plan that would lose the quorum, instead of refusing it.
         if (!Context.Settings.IsDryRun)

@@ -143,11 +143,6 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     {
         PlanningResult planned = await new ClusterPlanner(context).PlanAsync(request(), cancellationToken);
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
-        foreach (string warning in plan.Warnings)
-        {
-            context.Events.Warning(warning);
-        }
-
         await RequirePlan(plan, cancellationToken);
         RequireQuorum(plan, context.Settings);
         return planned;

@@ -99,7 +99,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ])
         {
             Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true),
-            DataLoss = $"none. {member} copies the data from the other members.",
+            DataLoss = $"none, unless {member} has data that the other members have lost.",
             Downtime = $"none, unless another member fails before {member} has joined again.",
             Lock = joining.LockAsync,
         };

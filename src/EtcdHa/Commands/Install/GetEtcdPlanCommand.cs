@@ -43,11 +43,6 @@ public sealed class GetEtcdPlanCommand : PlanCommand
         PlanningResult planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
         if (planned.CompletePlan is { } plan)
         {
-            foreach (string warning in plan.Warnings)
-            {
-                cluster.Pipeline.WriteWarning(warning);
-            }
-
             cluster.Pipeline.WriteObject(plan);
         }
     }

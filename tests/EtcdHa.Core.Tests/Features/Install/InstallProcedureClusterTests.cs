@@ -187,6 +187,18 @@ public sealed class InstallProcedureClusterTests
         Wording.Approve(cluster.Prompts.Select(prompt => prompt.Brief));
     }
 
+    [Theory]
+    [InlineData(null, "is installed.")]
+    [InlineData("infra2", "has a quorum, but not all members are healthy.")]
+    public async Task A_new_cluster_is_called_installed_only_if_every_member_is_healthy(string? unhealthy, string state)
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
+
+        await cluster.RunAsync(await cluster.PlanAsync(), health: new FakeHealth { IsHealthy = (_, member) => member.Name != unhealthy });
+
+        Assert.Contains(state, Assert.Single(cluster.Notices).Replace('\n', ' '), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_new_cluster_is_not_started_on_a_minority()
     {
