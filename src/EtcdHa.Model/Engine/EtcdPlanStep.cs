@@ -45,8 +45,8 @@ public sealed record EtcdPlanStep : ICompactJson
     public bool RestartsEtcd { get; init; }
 
     /// <summary>
-    /// Whether the step restarts a running etcd or the kubelet on its host. Disruptive steps run on one member at a time, and the cluster
-    /// must be healthy again before the next member.
+    /// Whether the step restarts a running etcd or its kubelet, or replaces its CA. Disruptive steps run on one member at a time, and the
+    /// cluster must be healthy again before the next member.
     /// </summary>
     public bool IsDisruptive { get; init; }
 

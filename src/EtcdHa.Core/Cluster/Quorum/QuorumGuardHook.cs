@@ -33,7 +33,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
 
         bool isUnused = _seen is not null && (_seen.IsEmpty || _seen.HasNeverStarted(target.Topology));
-        if (!isUnused && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
+        if (!isUnused && changes.Where(c => c.MayDisrupt).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.QueryAsync(_etcd, cancellationToken);
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
@@ -75,15 +75,4 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
             throw refusal;
         }
     }
-
-    // Checks whether a change to a host can stop or restart a running etcd. A change to the etcd manifest restarts etcd only if the file's
-    // content changes, because the kubelet ignores the file's owner and mode. For a CA file, this method returns true only if the change
-    // replaces an existing CA with a different one.
-    private static bool Disrupts(StepChange change) => change.Step.Effect switch
-    {
-        StepEffect.None => false,
-        StepEffect.RestartsKubelet => change.Change != EtcdChange.Unchanged,
-        StepEffect.RestartsEtcd => change.ChangesContent,
-        _ => change.ChangesContent && !change.Difference.HasFlag(StepDifference.Absent),
-    };
 }

@@ -44,6 +44,15 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
     /// <summary>Whether the file is created or its content changes. False if only the owner or mode changes.</summary>
     internal bool ChangesContent => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
 
+    /// <summary>Whether the change would disrupt a running etcd, and so needs the permission of the quorum guard.</summary>
+    internal bool MayDisrupt => Step.Effect switch
+    {
+        StepEffect.None => false,
+        StepEffect.RestartsKubelet => Change != EtcdChange.Unchanged,
+        StepEffect.RestartsEtcd => ChangesContent,
+        _ => ChangesContent && !Difference.HasFlag(StepDifference.Absent),
+    };
+
     /// <summary>The desired file mode in octal, or null for a systemd unit.</summary>
     public string? Mode { get; init; }
 

@@ -20,7 +20,7 @@ internal sealed record PlanningResult(
 
     public IReadOnlyList<EtcdMember> Members => [.. Plan.Hosts.Select(host => host.Member)];
 
-    /// <summary>The members whose running etcd or kubelet restarts. They are changed one at a time.</summary>
+    /// <summary>The members whose running etcd is disrupted. They are changed one at a time.</summary>
     public IReadOnlyList<EtcdMember> Rolling => [.. Members.Where(member => StepsOn(member).Any(step => step.IsDisruptive))];
 
     public MemberFacts FactsOf(EtcdMember member) => Facts.First(facts => facts.Member.Name == member.Name);

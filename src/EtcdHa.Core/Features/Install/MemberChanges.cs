@@ -17,11 +17,6 @@ internal sealed record MemberChanges(
     /// </summary>
     public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.ChangesContent;
 
-    /// <summary>
-    /// Returns whether a change restarts etcd, or restarts the kubelet of a running etcd. Such a change must be made on only one host at a
-    /// time.
-    /// </summary>
-    public bool IsDisruptive(StepChange change)
-        => RestartsEtcd(change)
-            || (Host.IsEtcdRunning && change is { Step.Effect: StepEffect.RestartsKubelet, Change: not EtcdChange.Unchanged });
+    /// <summary>Returns whether a change must be made on one host at a time, through the quorum guard.</summary>
+    public bool IsDisruptive(StepChange change) => RestartsEtcd(change) || (Host.IsEtcdRunning && change.MayDisrupt);
 }

@@ -166,6 +166,22 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    public async Task A_single_step_replaces_the_CA_of_a_running_member_through_the_quorum_guard()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
+        string ca = cluster["infra1"].Read(Path);
+        await File.WriteAllTextAsync(cluster["infra1"][Path], "another CA", TestContext.Current.CancellationToken);
+
+        EtcdOperation run = await cluster.RunAsync(
+            context => new ComponentProcedure(context, cluster.Request(), new FilesComponent { ReplacesCa = true }));
+
+        Assert.Empty(cluster.Failures);
+        Assert.Equal((EtcdRunOutcome.Completed, ca), (run.Outcome, cluster["infra1"].Read(Path)));
+        Assert.False(cluster.Prompts[^1].IsRoutine);
+    }
+
+    [Fact]
     public async Task A_single_step_that_changes_nothing_is_routine_and_has_a_result_for_each_member()
     {
         await using TestCluster cluster = await RunningAsync();

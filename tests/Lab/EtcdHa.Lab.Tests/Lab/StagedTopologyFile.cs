@@ -16,9 +16,16 @@ internal sealed class StagedTopologyFile : IDisposable
     public static StagedTopologyFile WithControlPlane(string staging, params LabHost[] hosts)
     {
         var file = new StagedTopologyFile(staging);
-        File.AppendAllText(file._path, $"controlPlane: [{string.Join(", ", hosts.Select(h => "ubuntu@" + h.Address))}]\n");
+        file.Write(file._original + $"controlPlane: [{string.Join(", ", hosts.Select(h => "ubuntu@" + h.Address))}]\n");
         return file;
     }
 
-    public void Dispose() => File.WriteAllText(_path, _original);
+    public void Dispose() => Write(_original);
+
+    // The module takes a difference from the hidden copy for an edit.
+    private void Write(string text)
+    {
+        File.WriteAllText(_path, text);
+        File.WriteAllText(Path.Combine(Path.GetDirectoryName(_path)!, ".topology.yaml.orig"), text);
+    }
 }
