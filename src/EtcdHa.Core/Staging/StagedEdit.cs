@@ -93,8 +93,14 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
             return null;
         }
 
-        // An archive may have dropped the hidden copy. The file was then generated from the staged topology.
+        // An archive may have dropped the hidden copy. Until the cluster has started, the file is then what the staged topology generates.
+        // Later commands leave older files in place, so a difference no longer shows an edit.
         EtcdTopology staged = original is null ? StagedTopology.Find(folder.Path) ?? topology : topology;
+        if (original is null && staged.ClusterId is not null)
+        {
+            return null;
+        }
+
         EtcdMember stagedMember = staged.Members.FirstOrDefault(m => m.Name == member.Name) ?? member;
         return IsGenerated(kind, topology, member, text) || IsGenerated(kind, staged, stagedMember, text)
             ? null

@@ -154,7 +154,12 @@ internal sealed class StagingFolder
     /// <summary>Writes a file that is generated from the topology, and a hidden copy that later shows whether it was edited.</summary>
     public EtcdChange WriteGenerated(string path, string content)
     {
-        // After an interruption between the two writes, the file still matches the topology, and so does not count as edited.
+        // After an interruption between the two writes, an outdated copy would make the file look edited. A missing copy does not.
+        if (ReadOriginal(path) is { } original && original != content)
+        {
+            Files.Delete(OriginalOf(path));
+        }
+
         EtcdChange change = Files.WriteText(path, content);
         Files.WriteText(OriginalOf(path), content);
         return change;

@@ -51,8 +51,9 @@ internal static class Recovery
         Directory.Move($"{source.Folder}/backups", $"{cluster.Folder}/backups");
         using Prompt prompt = await Prompt.StartAsync();
         await prompt.RunAsync(bench.Import);
+        string origin = $" -SourceCluster (Import-EtcdTopology {source.Folder}/etcd.yaml).ClusterUid";
         yield return RestoreRow(
-            "2 GB", await Rounds.TakeAsync(1, () => cluster.RivalAsync("restore"), () => RestoreAsync(prompt, cluster)));
+            "2 GB", await Rounds.TakeAsync(1, () => cluster.RivalAsync("restore"), () => RestoreAsync(prompt, cluster, origin)));
         yield return new("peak memory above an empty pwsh, restore of 2 GB", [prompt.Memory])
         {
             Unit = "MB",
@@ -84,10 +85,10 @@ internal static class Recovery
         return await prompt.RunAsync($"{cluster.Topology} | Backup-EtcdCluster {cluster.Folder}/backups/snapshot.db");
     }
 
-    private static async Task<double> RestoreAsync(Prompt prompt, LabCluster cluster)
+    private static async Task<double> RestoreAsync(Prompt prompt, LabCluster cluster, string options = "")
     {
         await cluster.RivalAsync("lose_data");
-        return await prompt.RunAsync(Restore(cluster));
+        return await prompt.RunAsync(Restore(cluster) + options);
     }
 
     private static string Restore(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -ClusterName infra0,infra1,infra2 "

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Install;
@@ -30,10 +29,6 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
                 Apply = token => Task.Run(() => RecordCaKeyHost(caKeyHost), token),
             }.When(choosesCaKeyHost && caKeyHost is not null && planned?.Members.Count != 0),
             .. installer.Phases,
-            new Phase("compare-data", "Verify that the members that have started on existing data have the cluster's data")
-            {
-                Verify = token => CompareDataAsync([.. installer.Remaining.Intersect(StartedOnData(planned))], token),
-            }.When(StartedOnData(planned).Any()),
         ])
         {
             LeftOut = [.. leftOut.OrderBy(failure => failure.Member!.Name, StringComparer.Ordinal)],
@@ -44,12 +39,6 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
             Downtime = isDisruptive ? PlanText.Downtime(planned!.Plan) : null,
         };
     }
-
-    private static IEnumerable<EtcdMember> StartedOnData(PlanningResult? planned) =>
-        from member in planned?.Members ?? []
-        where planned!.FactsOf(member).Etcd is { MayRun: false, IsKubeletRunning: true, DataIds: not null }
-        where planned!.StepsOn(member).Any(step => step.Component == EtcdComponent.StaticPod)
-        select member;
 
     private async Task<PlanningResult> InspectAsync(
         bool choosesCaKeyHost, ConcurrentQueue<Failure> leftOut, CancellationToken cancellationToken)
@@ -66,12 +55,4 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
 
     private void RecordCaKeyHost(string? host) => Topology =
         TopologyRecorder.Record(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
-
-    // A member can be healthy although its data differs.
-    private async Task CompareDataAsync(EtcdMember[] started, CancellationToken cancellationToken)
-    {
-        ClusterView view =
-            await MemberStop.WaitUntilHealthyAsync(QuorumGuard, started, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
-        await DataComparison.CheckStartedAsync(Context.Etcd, view, started, Context.Events.Warning, cancellationToken);
-    }
 }

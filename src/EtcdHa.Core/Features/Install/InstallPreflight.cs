@@ -14,8 +14,10 @@ internal static class InstallPreflight
     /// <summary>Returns the checks of Test-EtcdHost, for <see cref="ProcedurePlan.Preflight"/>. Null if no member is installed.</summary>
     /// <param name="anyData">Whether the procedure replaces the hosts' data, so that any data is accepted.</param>
     /// <param name="known">The inspection of the hosts, if the procedure has one.</param>
-    public static PhaseAction? Of(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
-        => request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, token);
+    /// <param name="pullsImage">Whether the procedure pulls the etcd image itself, so that the hosts need not have it yet.</param>
+    public static PhaseAction? Of(
+        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null, bool pullsImage = false)
+        => request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
 
     /// <summary>
     /// Rejects a host whose etcd CA certificate differs from the one in the staging folder. Without this early check, the installation
@@ -42,7 +44,8 @@ internal static class InstallPreflight
     }
 
     private static async Task CheckHostsAsync(
-        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known, CancellationToken cancellationToken)
+        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known, bool pullsImage,
+        CancellationToken cancellationToken)
     {
         context.Events.Progress(null, $"Checking the hosts of {string.Join(", ", request.Members)}");
         await Task.WhenAll(request.Members.Select(member => RequireUnlockedAsync(context, member, cancellationToken)));
@@ -66,6 +69,7 @@ internal static class InstallPreflight
                 .QueryAsync(TemporaryListener.StopLeftover((int)process), cancellationToken)));
         rows = stopped.Contains(true) ? await CheckAsync() : rows;
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
+        rows = [.. rows.Where(r => !pullsImage || r.Check != EtcdHostCheckKind.Image)];
 
         // Do not report a stopped kubelet on a host where etcd is not installed yet. An interrupted installation may have configured the
         // kubelet without starting it, and this installation will start it.

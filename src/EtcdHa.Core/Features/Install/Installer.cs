@@ -52,6 +52,10 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         OnHosts("configure-kubelet", "Configure the kubelet to be a service manager for etcd", EtcdComponent.Kubelet),
         OnHosts("copy-files", "Copy the certificates and kubeadm configurations", EtcdComponent.Files, EtcdComponent.BackupTimer),
         OnHosts("create-manifests", "Create the static pod manifests", EtcdComponent.StaticPod) with { Apply = StartAsync },
+        new Phase("compare-data", "Verify that the members that have started on existing data have the cluster's data")
+        {
+            Verify = CompareDataAsync,
+        }.When(Only is not null && StartedOnData.Any()),
         new("update-members", "Update the running members one at a time, and the leader last")
         {
             Pending = RollingChanges(),
@@ -71,6 +75,12 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
     private ClusterContext Context => context.With(Plan.Topology).With(_failures.Events);
 
     private EtcdMember[] NotRolling => [.. Remaining.Except(_planned!.Rolling)];
+
+    private IEnumerable<EtcdMember> StartedOnData =>
+        from member in _planned?.Members ?? []
+        where _planned!.FactsOf(member).Etcd is { MayRun: false, IsKubeletRunning: true, DataIds: not null }
+        where _planned!.StepsOn(member).Any(step => step.Component == EtcdComponent.StaticPod)
+        select member;
 
     /// <summary>Throws if the plan would make the cluster lose its quorum, unless the operator allowed that.</summary>
     /// <exception cref="EtcdPlanException"><c>PlanBreaksQuorum</c>.</exception>
@@ -207,16 +217,31 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         }
     }
 
+    // A member can be healthy although its data differs.
+    private async Task CompareDataAsync(CancellationToken cancellationToken)
+    {
+        EtcdMember[] started = [.. Remaining.Intersect(StartedOnData)];
+        ClusterView view = await MemberStop.WaitUntilHealthyAsync(
+            Context.NewQuorumGuard(), started, context.Settings.HealthTimeout, context.Clock, cancellationToken);
+        await DataComparison.CheckStartedAsync(context.Etcd, view, started, context.Events.Warning, cancellationToken);
+    }
+
     private async Task RollAsync(CancellationToken cancellationToken)
     {
-        // The member on a failed host may be down, so no other member is restarted.
-        if (_planned!.Rolling.Count > 0)
+        IReadOnlyList<EtcdMember> rolling = _planned!.Rolling;
+        if (_planned.Members.FirstOrDefault(_failures.Contains) is { } failed)
         {
-            _failures.ThrowIfAny();
+            // The member on the failed host may be down, so no other member is restarted.
+            foreach (EtcdMember member in rolling)
+            {
+                Context.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name));
+            }
+        }
+        else if (rolling.Count > 0)
+        {
             QuorumGuard guard = Context.NewQuorumGuard();
             await Context.RollAsync(
-                guard, _planned.Rolling, async (member, token) => Report(await InstallAsync(member, Components, guard, token)),
-                cancellationToken);
+                guard, rolling, async (member, token) => Report(await InstallAsync(member, Components, guard, token)), cancellationToken);
         }
     }
 

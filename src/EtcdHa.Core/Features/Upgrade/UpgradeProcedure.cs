@@ -93,9 +93,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             },
         ])
         {
-            Preflight = state.FirstPlan is { IsEmpty: true }
+            Preflight = state.FirstPlan is { IsEmpty: true } && upgrade.Hops.Count == 1
                 ? null
-                : InstallPreflight.Of(Context, Install(state, upgrade.Hops[0]), anyData: false),
+                : InstallPreflight.Of(Context, Install(state, upgrade.Hops[0]), anyData: false, pullsImage: true),
             Notes = upgrade.Hops.Any(hop => !state.IsHeldAt(hop) && upgrade.RaisesMinor(hop))
                 ? ["Undo: after the last member runs the new minor version, Update-EtcdCluster -Undo can NO LONGER ROLL BACK."]
                 : [],

@@ -182,6 +182,21 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    public async Task A_single_step_names_the_running_members_that_it_skips_after_another_host_has_failed()
+    {
+        await using TestCluster cluster = await RunningAsync(hasKubelets: false);
+        cluster.StopEtcd("infra0");
+        File.Delete(cluster["infra0"][MemberSteps.ManifestPath]);
+        await ChangedAsync(cluster);
+        cluster["infra0"].Install("mv", "case $* in *etcd.yaml*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+
+        await cluster.RunAsync(context => new ComponentProcedure(context, cluster.Request(), new StaticPodComponent { IsAlone = true }));
+
+        Assert.Equal("infra0", Cause(cluster).Key.Name);
+        Assert.Equal(["infra0", "infra1", "infra2"], cluster.Failures.Keys.Select(member => member.Name).Order());
+    }
+
+    [Fact]
     public async Task A_single_step_that_changes_nothing_is_routine_and_has_a_result_for_each_member()
     {
         await using TestCluster cluster = await RunningAsync();

@@ -47,6 +47,16 @@ public sealed class StagedEditTests : CommandTest
     }
 
     [Fact]
+    public void The_files_of_a_started_cluster_are_not_edited_although_an_archive_has_dropped_their_hidden_copies()
+    {
+        Run("Get-ChildItem ./etcd-staging -Recurse -Force -Filter *.orig | Remove-Item -Force");
+        File.AppendAllText(Folder["etcd.yaml"], "clusterId: 1a2b3c4d5e6f7a8b\n");
+        File.AppendAllText(Folder["etcd-staging/topology.yaml"], "clusterId: 1a2b3c4d5e6f7a8b\n");
+
+        Assert.Empty(Session.Invoke("New-EtcdKubeadmConfig ./etcd.yaml").ErrorIds);
+    }
+
+    [Fact]
     public void Different_values_in_the_two_files_of_a_member_are_not_imported()
     {
         Edit("a/kubeadmcfg.yaml", "extraArgs:", Flag);

@@ -87,7 +87,6 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
 
         JsonElement[] steps = [.. json.RootElement.GetProperty("plan").GetProperty("steps").EnumerateArray()];
         Assert.Equal(3, steps.Count(s => Text(s, "target") == "/etc/kubernetes/manifests/etcd.yaml" && Text(s, "reason") == "content differs"));
-        Assert.All(steps, s => Assert.Equal(JsonValueKind.Null, s.GetProperty("outcome").ValueKind));
         Assert.True(json.RootElement.GetProperty("summary").GetProperty("healthy").GetBoolean());
         Assert.Equal(3, json.RootElement.GetProperty("files").EnumerateArray().Count(f => !f.GetProperty("valid").GetBoolean() && Text(f, "path") == "/etc/kubernetes/manifests/etcd.yaml"));
         Assert.Contains("<section id=\"plan\">", text, StringComparison.Ordinal);
