@@ -1,5 +1,6 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 
@@ -218,16 +219,20 @@ public sealed class InstallProcedureClusterTests
         Wording.Approve(cluster.Prompts.Select(prompt => prompt.Brief));
     }
 
-    [Theory]
-    [InlineData(null, "is installed.")]
-    [InlineData("infra2", "has a quorum, but not all members are healthy.")]
-    public async Task A_new_cluster_is_called_installed_only_if_every_member_is_healthy(string? unhealthy, string state)
+    [Fact]
+    public async Task A_new_cluster_with_an_unhealthy_member_is_not_called_installed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
+        EtcdPlan plan = await cluster.PlanAsync();
+        var health = new FakeHealth
+        {
+            IsHealthy = (_, member) => member.Name != "infra2",
+            Says = row => row with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plan.Topology)) },
+        };
 
-        await cluster.RunAsync(await cluster.PlanAsync(), health: new FakeHealth { IsHealthy = (_, member) => member.Name != unhealthy });
+        await Assert.ThrowsAsync<EtcdTimeoutException>(() => cluster.RunAsync(plan, health: health));
 
-        Assert.Contains(state, Assert.Single(cluster.Notices).Replace('\n', ' '), StringComparison.Ordinal);
+        Assert.Contains("has a quorum, but not all members", Assert.Single(cluster.Notices), StringComparison.Ordinal);
     }
 
     [Fact]

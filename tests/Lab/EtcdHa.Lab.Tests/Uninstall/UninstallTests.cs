@@ -71,9 +71,10 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         EtcdOperation run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdOperation>());
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        Assert.Equal(["infra1"], hosts.Where(host => host.Root("ls -d /var/lib/etcd.*/member 2>/dev/null || :").Length > 0).Select(host => host.Name));
         Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 120").RequireNoErrors().As<bool>());
-        Assert.Equal("1", hosts[1].Root("ls -d /var/lib/etcd.*/member | wc -l"));
+
+        // The uninstallation left one renamed directory on each host. That of infra1 was moved back, and has been renamed again.
+        Assert.All(hosts, host => Assert.Equal("1", host.Root("ls -d /var/lib/etcd.*/member | wc -l")));
     }
 
     // Without its data the member is not installed at all. With a damaged database it is installed, and does not start.
