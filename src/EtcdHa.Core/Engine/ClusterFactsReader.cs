@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Etcd;
+using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
@@ -7,31 +7,227 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
+using static EtcdHa.Core.Engine.FactLimits;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Collects the <see cref="ClusterFacts"/> from the staging folder, the hosts and etcd. Changes nothing.</summary>
-/// <param name="request">The change that the command is about to make; null if the command changes nothing.</param>
-/// <param name="hosts">The command's SSH connections to the hosts.</param>
-/// <param name="newHealth">Creates a client for etcd's API.</param>
+/// <summary>
+/// Collects the <see cref="ClusterFacts"/> from the staging folder, the hosts and etcd. Changes nothing. A member or a host that does not
+/// answer is a fact, not an error.
+/// </summary>
+/// <param name="newClient">Creates a client for etcd's API.</param>
 internal sealed class ClusterFactsReader(
-    EtcdTopology topology, string stagingPath, ChangeRequest? request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
-    int throttleLimit, TimeProvider clock)
+    EtcdTopology topology, string stagingPath, ClusterHosts hosts, Func<EtcdClusterClient> newClient, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
 
-    public async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
+    private readonly HostFactsReader _hostReader = new(topology, hosts, clock);
+
+    /// <summary>The change that the command is about to make; null if the command changes nothing.</summary>
+    public ChangeRequest? Request { get; init; }
+
+    public FactLimits Limits { get; init; } = None;
+
+    /// <summary>The maximum number of hosts to inspect at the same time.</summary>
+    public int ThrottleLimit { get; init; } = topology.Members.Count;
+
+    /// <summary>Creates a client that connects through SSH. Without it, the hosts' connections are not tested.</summary>
+    public Func<EtcdClusterClient>? NewTunneledClient { get; init; }
+
+    /// <param name="members">The members whose hosts are inspected.</param>
+    public Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
+        => CompleteAsync(token => InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, token), parts, cancellationToken);
+
+    /// <summary>Queries etcd again, and keeps what is known about the hosts and the staging folder.</summary>
+    public Task<ClusterFacts> RequeryAsync(ClusterFacts known, FactParts parts, CancellationToken cancellationToken)
     {
-        var found = new InspectedHost?[members.Count];
-        await Parallel.ForAsync(
-            0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
-            async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
-        ClusterFacts facts = await WithMemberListAsync(WithStagingFolder(found.OfType<InspectedHost>()), cancellationToken);
-        return await WithHistoryAsync(facts, cancellationToken);
+        ClusterFacts facts = new(known.Topology, known.Staged, known.Hosts, clock.GetUtcNow())
+        {
+            Parts = parts | FactParts.Hosts,
+            HostErrors = known.HostErrors,
+            HasCommittedData = known.HasCommittedData,
+        };
+        return CompleteAsync(_ => Task.FromResult(facts), parts, cancellationToken);
     }
 
-    /// <summary>Combines the inspected hosts with the contents of the staging folder.</summary>
-    public ClusterFacts WithStagingFolder(IEnumerable<InspectedHost> inspected)
+    private async Task<ClusterFacts> CompleteAsync(
+        Func<CancellationToken, Task<ClusterFacts>> inspect, FactParts parts, CancellationToken cancellationToken)
+    {
+        // Stop waiting shortly before the timeout, so that the facts that have arrived can still be reported.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Limits.Cluster * 0.9);
+        await using EtcdClusterClient etcd = newClient();
+        ClusterFacts facts = await QueryAsync(etcd, inspect(limit.Token), parts, limit.Token);
+        facts = await WithDetailsAsync(etcd, facts, parts, limit.Token);
+
+        // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
+        if (parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any())
+        {
+            facts = await WithUidKeysAsync(etcd, facts, limit.Token);
+        }
+
+        facts = await WithHistoryAsync(facts, limit.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+        return facts;
+    }
+
+    private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
+    {
+        var found = new InspectedHost?[members.Count];
+        var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        await Parallel.ForAsync(0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = ThrottleLimit }, async (i, _) =>
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(Limits.Host);
+            try
+            {
+                limit.Token.ThrowIfCancellationRequested();
+                found[i] = await _hostReader.InspectAsync(members[i], parts, limit.Token);
+            }
+            catch (EtcdHaException e)
+            {
+                hosts.Remember(members[i], e);
+                errors[members[i].Name] = Describe(e, Limits.Host);
+            }
+            catch (OperationCanceledException e)
+            {
+                errors[members[i].Name] = Describe(e, Limits.Host);
+            }
+        });
+        return WithStagingFolder(found.OfType<InspectedHost>()) with { Parts = parts, HostErrors = errors };
+    }
+
+    // Checks the members' health while the hosts are inspected.
+    private async Task<ClusterFacts> QueryAsync(
+        EtcdClusterClient etcd, Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
+    {
+        using var optional = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<IReadOnlyList<EtcdMember>> forcing = Task.FromResult<IReadOnlyList<EtcdMember>>([]);
+        Task<DateTimeOffset?> expiry = Task.FromResult<DateTimeOffset?>(null);
+        if (parts.HasFlag(FactParts.Peers))
+        {
+            forcing = OrAsync(etcd.ForcingNewClusterAsync(topology, optional.Token), _ => []);
+            expiry = OrAsync(etcd.EarliestCertificateExpiryAsync(topology, optional.Token), _ => null);
+        }
+
+        ClusterFacts facts;
+        try
+        {
+            IReadOnlyList<EtcdEndpointHealth> rows = parts.HasFlag(FactParts.Quorum)
+                ? await etcd.CheckAsync(topology, cancellationToken)
+                : await CheckRunningAsync(etcd, await inspecting, cancellationToken);
+
+            // The checks of the ports hang if a firewall drops traffic. Once the members have answered, they get only a little more time.
+            optional.CancelAfter(Limits.Member / 4);
+            facts = await inspecting;
+            Dictionary<string, HostEtcd> seen = facts.Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd);
+            facts = facts.With(await new ClusterObserver(facts.Topology, etcd, hosts, clock).ViewOfAsync(rows, seen, cancellationToken));
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            optional.CancelAfter(Limits.Member / 4);
+            facts = await inspecting;
+            facts = facts.With(ClusterView.NotQueried(facts.Topology, Describe(e, Limits.Cluster)));
+            facts = facts with { EtcdFailure = e as EtcdHaException };
+        }
+
+        return facts with { ForcingNewCluster = await forcing, CertificateNotAfter = await expiry };
+    }
+
+    // Queries only the hosts on which etcd runs. A host that did not answer over SSH would cost a second timeout.
+    private async Task<IReadOnlyList<EtcdEndpointHealth>> CheckRunningAsync(
+        EtcdClusterClient etcd, ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        EtcdMember[] running = [.. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0).Select(h => h.Member)];
+        IReadOnlyList<EtcdEndpointHealth> rows =
+            running.Length == 0 ? [] : await etcd.CheckAsync(topology with { Members = running }, cancellationToken);
+        return [.. rows, .. topology.Members.Except(running).Select(NotQueried)];
+
+        EtcdEndpointHealth NotQueried(EtcdMember member)
+            => new() { Endpoint = member.ClientUrl(topology), Member = member, Healthy = false, Took = default, Error = "not queried" };
+    }
+
+    // Compares the data and the connections of the healthy members, and reads the logs and databases of the others.
+    private async Task<ClusterFacts> WithDetailsAsync(
+        EtcdClusterClient etcd, ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
+    {
+        Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(etcd, facts, parts, cancellationToken);
+        Task<InspectedHost[]> explained = Task.WhenAll(facts.Hosts.Select(
+            host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsHealthy(host.Member)
+                ? _hostReader.ExplainAsync(host, cancellationToken)
+                : Task.FromResult(host)));
+        PeerLink[] links = [];
+        EtcdMember[] awaiting = [];
+        if (parts.HasFlag(FactParts.Peers) && NewTunneledClient is not null)
+        {
+            await using EtcdClusterClient tunneled = NewTunneledClient();
+            var peers = new PeerChecks(facts, tunneled);
+            links = await peers.LinksAsync(cancellationToken);
+            awaiting = await peers.AwaitingFirstQuorumAsync(cancellationToken);
+        }
+
+        return facts with
+        {
+            Hosts = [.. (await explained).Select(h => awaiting.Contains(h.Member) ? h with { IsAwaitingFirstQuorum = true } : h)],
+            Comparison = await comparison,
+            Links = links,
+        };
+    }
+
+    private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
+        EtcdClusterClient etcd, ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
+    {
+        // During a CORRUPT alarm, only the comparison shows which member may be removed. Different versions compute different hashes.
+        bool isNeeded = parts.HasFlag(FactParts.Comparison) || (parts.HasFlag(FactParts.Quorum) && facts.View.IsCorrupt);
+        if (!isNeeded || !facts.HasQuorum || !facts.View.HasOneVersion)
+        {
+            return [];
+        }
+
+        return await OrAsync(
+            DataComparison.CompareAsync(etcd, facts.View, cancellationToken),
+            error => [.. facts.Quorum.Members.Select(m => new EtcdDataComparison
+            {
+                Topology = topology,
+                Member = m.Member,
+                Name = m.Name,
+                State = EtcdDataState.Unknown,
+                Reason = Describe(error, Limits.Cluster),
+            })]);
+    }
+
+    private async Task<ClusterFacts> WithUidKeysAsync(EtcdClusterClient etcd, ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        string? reason = null;
+        try
+        {
+            IReadOnlyDictionary<EtcdMember, UidKey> keys =
+                await UidKey.ReadAllAsync(etcd, facts.Quorum, error => reason = error, cancellationToken);
+            return facts with { UidKeys = keys, UidKeyError = reason };
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            return facts with { UidKeyError = Describe(e, Limits.Cluster) };
+        }
+    }
+
+    // Adds what the hosts' files show about the cluster's past: whether it ever had a quorum, and which members it had.
+    private async Task<ClusterFacts> WithHistoryAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        if (!facts.IsBootstrapped)
+        {
+            facts = facts with { HasCommittedData = await OrAsync(HasCommittedDataAsync(facts, cancellationToken), _ => true) };
+        }
+
+        if (facts.RunningClusterId is null || facts.IsMemberListOutdated)
+        {
+            facts = facts with { UnlistedMembers = await OrAsync(FindUnlistedMembersAsync(facts, cancellationToken), _ => []) };
+        }
+
+        return facts;
+    }
+
+    private ClusterFacts WithStagingFolder(IEnumerable<InspectedHost> inspected)
     {
         // If the command's topology lacks the cluster ID or the initial-cluster-token, take the missing value from the topology in the
         // staging folder. For example, Restore-EtcdCluster has no token at this point, because it generates a new token later.
@@ -43,20 +239,11 @@ internal sealed class ClusterFactsReader(
             InitialClusterToken = (topology.IsTokenGenerated ? staged ?? topology : topology).InitialClusterToken,
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
-            BackupSchedule = request is { Operation: ClusterOperation.Restore }
+            BackupSchedule = Request is { Operation: ClusterOperation.Restore }
                 ? RecordedSettings.Apply(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
         };
         return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }
-
-    /// <summary>Adds what the hosts' files show about the cluster's past: whether it ever had a quorum, and which members it had.</summary>
-    public async Task<ClusterFacts> WithHistoryAsync(ClusterFacts facts, CancellationToken cancellationToken) => facts with
-    {
-        HasCommittedData = !facts.IsBootstrapped && await HasCommittedDataAsync(facts, cancellationToken),
-        UnlistedMembers = facts.RunningClusterId is null || facts.IsMemberListOutdated
-            ? await FindUnlistedMembersAsync(facts, cancellationToken)
-            : [],
-    };
 
     private StagedFacts ReadStagingFolder(EtcdTopology? staged)
     {
@@ -77,46 +264,9 @@ internal sealed class ClusterFactsReader(
 
         // Returns the member with the name under which the staging folder stores its newest certificates. Normally, this is the member's
         // current name. If a command that renames the member was interrupted, the certificates may already be stored under the new name.
-        EtcdMember StagedAs(EtcdMember member) => request is { Operation: ClusterOperation.ChangeMember }
-            && request.IsTarget(member) && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
+        EtcdMember StagedAs(EtcdMember member) => Request is { Operation: ClusterOperation.ChangeMember }
+            && Request.IsTarget(member) && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
-    }
-
-    // Queries etcd for its member list, and adds the list to the facts about the cluster. Only hosts on which a running etcd was found are
-    // queried. This avoids waiting for a second timeout on a host that did not respond over SSH.
-    private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
-    {
-        EtcdTopology running = topology with
-        {
-            Members = [.. facts.Hosts.Where(h => h.Etcd.Own.Count > 0 && facts.RoleOf(h) != HostRole.Foreign).Select(h => h.Member)],
-        };
-        if (running.Members.Count == 0)
-        {
-            return facts;
-        }
-
-        await using EtcdClusterClient health = newHealth();
-        try
-        {
-            EtcdEndpointHealth[] serving =
-                [.. (await health.CheckAsync(running, cancellationToken)).Where(row => row is { HasQuorum: true, ClusterId: not null })];
-            EtcdEndpointHealth? endpoint = serving.MaxBy(row => (row.ClusterId == facts.ClusterId, row.IsLeader == true));
-            IReadOnlyList<EtcdClusterMember>? list = endpoint is not null && endpoint.ClusterId == facts.ClusterId
-                ? await health.MembersAsync(running, endpoint.Member!, cancellationToken)
-                : null;
-            facts = facts with { RunningClusterId = endpoint?.ClusterId, MemberList = list is { Count: > 0 } ? list : null };
-
-            // The keys show whether the member list is outdated. That matters only for a rollback, or if the topology differs.
-            bool needsKeys = list is not null && (request is { RollsBack: true } || FreshnessRule.MemberDifferences(facts).Any());
-            EtcdMember[] voters = needsKeys ? [.. serving.Select(row => row.Member!)] : [];
-            return facts with { UidKeys = await UidKey.ReadAllAsync(health, running, voters, _ => { }, cancellationToken) };
-        }
-        catch (EtcdCertificateException)
-        {
-            // etcd cannot be queried without a client certificate, so continue without etcd's member list. If the command needs etcd's API
-            // later, it reports the certificate error at that point.
-            return facts;
-        }
     }
 
     // Finds running members that the topology does not list, which shows that the topology is outdated. This method is used when the
@@ -142,7 +292,7 @@ internal sealed class ClusterFactsReader(
                 return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
             }
 
-            await using EtcdClusterClient health = newHealth();
+            await using EtcdClusterClient health = newClient();
             try
             {
                 // The health check selects its client certificate by member name, but the staging folder has no certificate for a member

@@ -25,7 +25,11 @@ internal sealed class ClusterGuard(
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
-    private readonly ClusterFactsReader _reader = new(topology, stagingPath, request, hosts, newHealth, throttleLimit, clock);
+    private readonly ClusterFactsReader _reader = new(topology, stagingPath, hosts, newHealth, clock)
+    {
+        Request = request,
+        ThrottleLimit = throttleLimit,
+    };
 
     private ClusterFacts _facts = null!;
     private long _inspectedAt;
@@ -74,8 +78,20 @@ internal sealed class ClusterGuard(
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
     public async Task CheckNewHostAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        InspectedHost? host = await hosts.InspectAsync(member, InspectedHost.Query(topology, member), cancellationToken);
-        if ((host is null ? RefusalOf(hosts.NameOf(member)) : HostIdentityRule.OfForeignHost(_facts, host)) is { } refusal)
+        EtcdHostException? refusal;
+        try
+        {
+            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member), cancellationToken);
+            refusal = HostIdentityRule.OfForeignHost(_facts, host);
+        }
+        catch (EtcdHaException e)
+        {
+            hosts.Remember(member, e);
+            refusal = RefusalOf(hosts.NameOf(member));
+        }
+
+        if (refusal is not null)
         {
             throw refusal;
         }
@@ -120,7 +136,8 @@ internal sealed class ClusterGuard(
 
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
-        _facts = await _reader.InspectAsync(members, cancellationToken);
+        FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
+        _facts = await _reader.ReadAsync(members, parts, cancellationToken);
         _inspectedAt = clock.GetTimestamp();
         if (SafetyRules.Refusal(_facts, request) is { } refusal)
         {

@@ -60,27 +60,14 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Runs a read-only query on a member's host, for the safety checks at the start of a cmdlet. If the query fails, this method saves the
-    /// error and returns null. The next call to <see cref="OpenAsync"/> for that host throws the saved error instead of connecting again.
-    /// This avoids a second timeout or a second failed login.
+    /// Saves the error of a failed inspection. The next call to <see cref="OpenAsync"/> for that host throws it instead of connecting
+    /// again, which avoids a second timeout or a second failed login.
     /// </summary>
-    public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
-        where T : class
-    {
-        try
-        {
-            return await (await OpenAsync(member, cancellationToken)).QueryAsync(query, cancellationToken);
-        }
-        catch (EtcdHaException e)
-        {
-            _unreported[KeyOf(member)] = e;
-            return null;
-        }
-    }
+    public void Remember(EtcdMember member, EtcdHaException error) => _unreported[KeyOf(member)] = error;
 
     /// <summary>
     /// Throws if a member's host belongs to another etcd cluster. Also throws if an earlier inspection of that host
-    /// (<see cref="InspectAsync"/>) failed.
+    /// failed (<see cref="Remember"/>).
     /// </summary>
     public void ThrowIfUnusable(EtcdMember member)
     {

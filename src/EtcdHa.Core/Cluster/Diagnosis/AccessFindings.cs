@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Locks;
 using static EtcdHa.EtcdFindingId;
@@ -17,7 +18,7 @@ internal static class AccessFindings
     public static IEnumerable<EtcdFinding> OfAuthentication(Advice advice)
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
 
         // The reason of an unhealthy member can quote its log, where "permission denied" refers to a file.
         IEnumerable<string> refusals = facts.Comparison.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
@@ -33,14 +34,14 @@ internal static class AccessFindings
 
     /// <param name="others">The other findings. A lock is a problem only if it would block a command that they recommend.</param>
     public static IEnumerable<EtcdFinding> OfLocks(Advice advice, IEnumerable<EtcdFinding> others) =>
-        from holder in advice.Facts.Details.Values.Select(details => details.LockHolder).OfType<EtcdRunJournal>().Take(1)
+        from holder in advice.Facts.Hosts.Select(host => host.LockHolder).OfType<EtcdRunJournal>().Take(1)
         select advice.Finding(
             HostLocked, ClusterDiagnosis.NextSteps(others).Any(step => step.Cmdlet.Length > 0) ? Warning : Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
             Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
             Unlock(advice.Facts).If(EtcdActionCondition.ProblemPersists, "If the command is no longer running and its locks remain"));
 
-    private static Proposal Unlock(StatusFacts facts)
+    private static Proposal Unlock(ClusterFacts facts)
     {
         Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost");
         return facts.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;

@@ -3,9 +3,9 @@ using EtcdHa.Core.Cluster.Safety;
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>Creates findings, and attaches only those proposals that would not be refused in the observed state.</summary>
-internal sealed class Advice(StatusFacts facts)
+internal sealed class Advice(ClusterFacts facts)
 {
-    public StatusFacts Facts => facts;
+    public ClusterFacts Facts => facts;
 
     public Proposals Commands { get; } = new(facts);
 
@@ -25,7 +25,7 @@ internal sealed class Advice(StatusFacts facts)
             Actions =
             [
                 .. OrOtherTool([.. proposals]).Select(AskDuringDataLoss).DistinctBy(p => p.Description)
-                    .Select(p => p.ToAction(facts.Topology, facts.Cluster.Staged.Path)),
+                    .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
             ],
         };
 
@@ -61,7 +61,7 @@ internal sealed class Advice(StatusFacts facts)
 
         // A restore ignores a disagreement between the topology and the staging folder, because it generates a new token.
         bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
-        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts.Cluster, request)?.Id;
+        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts, request)?.Id;
         return refusal is null ? proposal
             : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped
                 ? Allowed(Commands.Refresh())

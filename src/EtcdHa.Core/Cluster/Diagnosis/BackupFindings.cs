@@ -13,18 +13,18 @@ internal static class BackupFindings
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(2);
 
     /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
-    public static EtcdBackup? Newest(StatusFacts facts)
+    public static EtcdBackup? Newest(ClusterFacts facts)
     {
         string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
         ClusterHistory history = facts.History;
         return facts.Backups?.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == id)
-            .Where(b => facts.Cluster.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign)
+            .Where(b => facts.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign)
             .MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
     }
 
     public static IEnumerable<EtcdFinding> Of(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (facts.Schedule is { } schedule)
         {
             IEnumerable<EtcdFinding> copies = schedule.Hosts.Where(h => h.CopyError is not null).Select(h => OfCopy(advice, h));

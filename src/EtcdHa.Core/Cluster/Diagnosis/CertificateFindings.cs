@@ -12,13 +12,13 @@ internal static class CertificateFindings
     private const string RenewCmdlet = "Update-EtcdCertificate";
 
     /// <summary>Returns the earliest expiry time of all certificates that were checked; null if none was.</summary>
-    public static DateTimeOffset? FirstExpiry(StatusFacts facts) => OnHosts(facts).Select(c => (DateTimeOffset?)c.NotAfter)
+    public static DateTimeOffset? FirstExpiry(ClusterFacts facts) => OnHosts(facts).Select(c => (DateTimeOffset?)c.NotAfter)
         .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
 
     /// <param name="id">Selects the expired certificates or those that expire soon.</param>
     public static IEnumerable<EtcdFinding> Of(Advice advice, EtcdFindingId id)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         EtcdFindingSeverity severity = id == CertificateExpired ? Critical : Warning;
         Placed[] due = [.. OnHosts(facts).Where(c => IdOf(facts, c.NotAfter) == id)];
         if (due.FirstOrDefault(c => c.Name == KubeadmCertificates.CaName) is { } ca)
@@ -50,11 +50,11 @@ internal static class CertificateFindings
     /// <summary>Finds the certificate and key files with which etcd cannot start. A running etcd may keep working without them.</summary>
     public static IEnumerable<EtcdFinding> OfFiles(Advice advice)
     {
-        foreach (InspectedHost host in advice.Facts.Cluster.Members)
+        foreach (InspectedHost host in advice.Facts.Members)
         {
             (string Name, string Text)[] problems =
             [
-                .. from file in advice.Facts.DetailsOf(host.Member).CertificateFiles
+                .. from file in host.CertificateFiles
                    from problem in file.Findings
                    where problem.State
                        is EtcdCertificateState.Missing or EtcdCertificateState.Unreadable or EtcdCertificateState.KeyMismatch
@@ -66,7 +66,7 @@ internal static class CertificateFindings
             }
 
             // A renewal does not replace the CA, and does not correct a wrong path in the manifest.
-            bool canRenew = advice.Facts.Cluster.Staged.HasCaKey && problems.All(p => p.Name != KubeadmCertificates.CaName)
+            bool canRenew = advice.Facts.Staged.HasCaKey && problems.All(p => p.Name != KubeadmCertificates.CaName)
                 && !MemberFindings.CanResetManifest(advice, host);
             Proposal renew = advice.Commands.OnMembers(
                 $"Issue new certificates for {host.Member}.", RenewCmdlet, ClusterOperation.RenewCertificates, host.Member);
@@ -104,22 +104,22 @@ internal static class CertificateFindings
             $"the API server's {certificate.Path} is {problem.State}: {problem.Text}",
             id == CertificateInvalid ? [copy] : certificate.Name == KubeadmCertificates.CaName ? [] : [renew]);
 
-    private static EtcdFindingId? IdOf(StatusFacts facts, DateTimeOffset notAfter)
+    private static EtcdFindingId? IdOf(ClusterFacts facts, DateTimeOffset notAfter)
         => notAfter < facts.Now ? CertificateExpired
             : notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
 
-    private static string Expiry(StatusFacts facts, DateTimeOffset notAfter) => string.Create(
+    private static string Expiry(ClusterFacts facts, DateTimeOffset notAfter) => string.Create(
         CultureInfo.InvariantCulture,
         $"{(notAfter < facts.Now ? "expired" : "expires")} on {notAfter.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 
     // The certificates that the members presented on their ports. They are known even if the hosts were not inspected.
-    private static DateTimeOffset? OnPorts(StatusFacts facts)
+    private static DateTimeOffset? OnPorts(ClusterFacts facts)
         => facts.Health.Select(h => h.CertificateNotAfter).Append(facts.CertificateNotAfter).Min();
 
     // During a CA rotation, the CA file holds the old and the new CA. The one that expires last counts.
-    private static IEnumerable<Placed> OnHosts(StatusFacts facts) =>
-        from host in facts.Cluster.Hosts
-        where facts.Cluster.RoleOf(host) is HostRole.Member or HostRole.Unknown
+    private static IEnumerable<Placed> OnHosts(ClusterFacts facts) =>
+        from host in facts.Hosts
+        where facts.RoleOf(host) is HostRole.Member or HostRole.Unknown
         from file in host.Certificates
         let notAfter = file.Key == KubeadmCertificates.CaName ? file.Value.Documents.Max(d => d?.NotAfter) : file.Value.Document?.NotAfter
         where notAfter is not null

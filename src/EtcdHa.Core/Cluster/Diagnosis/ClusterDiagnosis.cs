@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Safety;
+
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class ClusterDiagnosis
 {
     /// <summary>Returns the findings in the order in which they should be resolved: causes come before their symptoms.</summary>
-    public static IReadOnlyList<EtcdFinding> Of(StatusFacts facts)
+    public static IReadOnlyList<EtcdFinding> Of(ClusterFacts facts)
     {
         var advice = new Advice(facts);
         if (facts.Failure is { } failure)
@@ -68,7 +70,7 @@ internal static class ClusterDiagnosis
         return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }
 
-    public static EtcdClusterState StateOf(StatusFacts facts, IReadOnlyList<EtcdFinding> findings)
+    public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
         => findings.Any(f => f.Id is EtcdFindingId.QuorumLost or EtcdFindingId.SeparateClusters) ? EtcdClusterState.NoQuorum
             : !facts.HasQuorum ? EtcdClusterState.Unknown
             : findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical })

@@ -15,13 +15,13 @@ internal static class DataFindings
     private const double QuotaWarningRatio = 0.8;
 
     /// <summary>Returns the database that is closest to its quota; null if no member reported a size.</summary>
-    public static (long Size, long Quota, long? InUse)? Fullest(StatusFacts facts) => facts.Health.Where(h => h.DbSize is not null)
+    public static (long Size, long Quota, long? InUse)? Fullest(ClusterFacts facts) => facts.Health.Where(h => h.DbSize is not null)
         .Select(h => ((long Size, long Quota, long?)?)(
             h.DbSize!.Value, h.DbSizeQuota ?? QuotaOf(facts, h.Member ?? facts.Topology.Members[0]), h.DbSizeInUse))
         .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
     /// <summary>Returns the number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
-    public static ulong? Lag(StatusFacts facts)
+    public static ulong? Lag(ClusterFacts facts)
     {
         // While clients write, the applied index can exceed the Raft index, because etcd reads the applied index a moment later.
         (ulong? newest, ulong? last) = (facts.Health.Max(h => h.RaftIndex), facts.Health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
@@ -30,7 +30,7 @@ internal static class DataFindings
 
     public static IEnumerable<EtcdFinding> OfDataLoss(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (facts.DataLoss is { } loss)
         {
             Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "If the lost data is not needed");
@@ -79,7 +79,7 @@ internal static class DataFindings
 
     public static IEnumerable<EtcdFinding> OfDatabase(Advice advice)
     {
-        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = Proposals.Manual(
             $"Raise {EtcdQuota.Flag} in the topology and run Install-EtcdCluster, or delete unneeded keys.");
@@ -121,6 +121,6 @@ internal static class DataFindings
     }
 
     // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.
-    private static long QuotaOf(StatusFacts facts, EtcdMember member)
+    private static long QuotaOf(ClusterFacts facts, EtcdMember member)
         => facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);
 }

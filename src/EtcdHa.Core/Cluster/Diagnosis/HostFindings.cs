@@ -25,21 +25,20 @@ internal static class HostFindings
 
     public static IEnumerable<EtcdFinding> OfDiskSpace(Advice advice) =>
         from host in advice.Facts.OwnHosts
-        let details = advice.Facts.DetailsOf(host.Member)
         let directory = advice.Facts.Topology.DataDirectory
 
         // A defragmentation, and a snapshot from the leader, each need room for a second copy of the database.
-        let needed = MinimumFreeBytes + (details.DatabaseSize ?? 0)
-        where details.FreeBytes < needed
+        let needed = MinimumFreeBytes + (host.DatabaseSize ?? 0)
+        where host.FreeBytes < needed
         select advice.Finding(
-            DiskSpaceLow, details.FreeBytes < MinimumFreeBytes ? Critical : Warning, host.Member.Name,
-            $"the file system of {directory} has {EtcdHealthText.Size(details.FreeBytes!.Value)} free; "
+            DiskSpaceLow, host.FreeBytes < MinimumFreeBytes ? Critical : Warning, host.Member.Name,
+            $"the file system of {directory} has {EtcdHealthText.Size(host.FreeBytes!.Value)} free; "
                 + $"etcd needs {EtcdHealthText.Size(needed)}",
             Proposals.Manual($"Free up disk space on the host of {host.Member}. Do not delete {directory}/member.", host.Member));
 
     public static IEnumerable<EtcdFinding> OfSettings(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         return
         [
             .. facts.OwnHosts.SelectMany(host => OfHost(advice, host)),
@@ -51,8 +50,8 @@ internal static class HostFindings
 
     public static IEnumerable<EtcdFinding> OfBootstrap(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
-        EtcdMember[] members = [.. facts.Cluster.Members
+        ClusterFacts facts = advice.Facts;
+        EtcdMember[] members = [.. facts.Members
             .Where(h => h.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New).Select(h => h.Member)];
         if (members.Length == 0 || !advice.Commands.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.NeedsRollback)
         {
@@ -70,7 +69,7 @@ internal static class HostFindings
 
     private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)
     {
-        (StatusFacts facts, EtcdMember member) = (advice.Facts, host.Member);
+        (ClusterFacts facts, EtcdMember member) = (advice.Facts, host.Member);
         bool isHealthy = facts.IsHealthy(member);
         Proposal Reinstall() => Proposals.Require(advice.Commands.InstallManifest(member), isHealthy && host.Etcd.IsKubeletRunning) with
         {

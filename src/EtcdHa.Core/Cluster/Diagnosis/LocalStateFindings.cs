@@ -9,19 +9,19 @@ internal static class LocalStateFindings
 {
     public static IEnumerable<EtcdFinding> Of(Advice advice)
     {
-        (StatusFacts facts, ClusterFacts cluster) = (advice.Facts, advice.Facts.Cluster);
-        string? otherId = facts.IsOtherCluster ? cluster.RunningClusterId : null;
+        ClusterFacts facts = advice.Facts;
+        string? otherId = facts.IsOtherCluster ? facts.RunningClusterId : null;
         string[] identity =
         [
             .. facts.StagingError is { } error ? [error.Message.TrimEnd('.')] : Array.Empty<string>(),
-            .. FreshnessRule.IdentityDifferences(cluster).DefaultIfEmpty(
+            .. FreshnessRule.IdentityDifferences(facts).DefaultIfEmpty(
                 otherId is null ? null : $"the members have cluster ID {otherId}, which is not the topology's").OfType<string>(),
         ];
         if (identity.Length > 0)
         {
             yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), advice.Commands.Refresh());
         }
-        else if (facts is { HasLeftOldMembers: true, Migration: null } && !cluster.Members.Any())
+        else if (facts is { HasLeftOldMembers: true, Migration: null } && !facts.Members.Any())
         {
             // A refresh cannot help, because no host in the topology knows the current members.
             yield return advice.Finding(
@@ -36,30 +36,29 @@ internal static class LocalStateFindings
                 (advice.Commands.Refresh() with { IsPossible = true }).With(Proposals.SourceCluster, found.Name)
                     .If(EtcdActionCondition.ChangedElsewhere, "If this cluster was restored by hand, or its data loss was accepted"));
         }
-        else if (cluster.Staged.Ca is null && cluster.Members.Any())
+        else if (facts.Staged.Ca is null && facts.Members.Any())
         {
             // A healthy cluster can be monitored without a staging folder, but the commands that repair a cluster need one.
             yield return advice.Finding(
-                LocalStateStale, advice.Commands.IsComplete ? Info : Warning, null, $"the staging folder {cluster.Staged.Path} has no CA",
+                LocalStateStale, advice.Commands.IsComplete ? Info : Warning, null, $"the staging folder {facts.Staged.Path} has no CA",
                 advice.Commands.Refresh());
         }
-        else if (FreshnessRule.FileDifferences(cluster).ToArray() is { Length: > 0 } files)
+        else if (FreshnessRule.FileDifferences(facts).ToArray() is { Length: > 0 } files)
         {
             yield return advice.Finding(LocalStateStale, Info, null, Evidence(files), advice.Commands.Refresh());
         }
     }
 
     /// <summary>Returns the cluster on the hosts if it may be this one: it has no UID, or has had the same ID and CA.</summary>
-    public static ClusterIdentity? Unconfirmed(StatusFacts facts)
+    public static ClusterIdentity? Unconfirmed(ClusterFacts facts)
     {
-        ClusterFacts cluster = facts.Cluster;
         if (!facts.Topology.Members.All(m => facts.IsForeign(m) && facts.HostOf(m)!.Etcd.Settings?["name"] == m.Name))
         {
             return null;
         }
 
-        return cluster.Hosts.FirstOrDefault(h => h.ClusterId is not null
-            && (cluster.OwnerOf(h) == Ownership.Unknown || cluster.Identity.HasSameIdAndCa(h.Identity)))?.Identity;
+        return facts.Hosts.FirstOrDefault(h => h.ClusterId is not null
+            && (facts.OwnerOf(h) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(h.Identity)))?.Identity;
     }
 
     private static string Evidence(string[] differences)

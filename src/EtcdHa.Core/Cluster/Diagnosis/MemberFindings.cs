@@ -29,16 +29,16 @@ internal static class MemberFindings
 
     /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
     public static bool CanResetManifest(Advice advice, InspectedHost host)
-        => advice.Facts.DetailsOf(host.Member).HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
+        => host.HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
             && advice.IsAllowed(advice.Commands.InstallManifest(host.Member));
 
     /// <summary>Returns what the operator must fix before a member that has never started can start; nothing if that is unknown.</summary>
-    public static Proposal[] FixStart(StatusFacts facts, EtcdMember member)
-        => facts.DetailsOf(member).StartFailure is { } cause ? [Proposals.Manual(cause.RecommendedAction, member)] : [];
+    public static Proposal[] FixStart(ClusterFacts facts, EtcdMember member)
+        => facts.HostOf(member)?.StartFailure is { } cause ? [Proposals.Manual(cause.RecommendedAction, member)] : [];
 
     private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
     {
-        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
         EtcdMemberStatus status = facts.StatusOf(member);
         InspectedHost? host = facts.HostOf(member);
         if (status.State == EtcdMemberState.Healthy)
@@ -77,10 +77,10 @@ internal static class MemberFindings
             EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
-            EtcdMemberState.Down when facts.DetailsOf(member).HasExitedWithEditedManifest
+            EtcdMemberState.Down when host is { HasExitedWithEditedManifest: true }
                 => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
-            EtcdMemberState.NotStarted or EtcdMemberState.StartFailed when facts.IsUnstartedFounder(member) => Finding(
+            EtcdMemberState.NotStarted or EtcdMemberState.StartFailed when facts.AwaitsBootstrap(member) => Finding(
                 MemberNotJoined, status.Reason,
                 [
                     .. FixStart(facts, member),
@@ -120,10 +120,10 @@ internal static class MemberFindings
 
     // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
-    private static string? WhyNewer(StatusFacts facts, InspectedHost host)
+    private static string? WhyNewer(ClusterFacts facts, InspectedHost host)
     {
-        (long? own, long? cluster) = (facts.DetailsOf(host.Member).Position?.Revision, facts.Comparison.Max(row => row.Revision));
-        return !facts.HasQuorum || facts.Cluster.RoleOf(host) != HostRole.Leftover || own is null || own <= cluster ? null
+        (long? own, long? cluster) = (host.Position?.Revision, facts.Comparison.Max(row => row.Revision));
+        return !facts.HasQuorum || facts.RoleOf(host) != HostRole.Leftover || own is null || own <= cluster ? null
             : $"that data has revision {own}, {(cluster is null ? "and the cluster's is unknown" : "which is newer than the cluster's")}";
     }
 
@@ -157,7 +157,7 @@ internal static class MemberFindings
             ];
     }
 
-    private static Proposal Investigate(StatusFacts facts, EtcdMember member) => Proposals.Manual(
+    private static Proposal Investigate(ClusterFacts facts, EtcdMember member) => Proposals.Manual(
         facts.View.Find(member)?.Health?.MemberId is null
             ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
                 + (facts.IsThroughSsh ? "" : " To rule out the network of this computer, use -ThroughSsh.")
@@ -169,7 +169,7 @@ internal static class MemberFindings
     private static Proposal[] Replace(Advice advice, EtcdMember member, Placeholder? address, string? description = null)
     {
         Proposal repair = advice.Commands.Repair(member, address);
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (!advice.Commands.CanLock)
         {
             return WithoutLock(facts, member);
@@ -195,7 +195,7 @@ internal static class MemberFindings
     }
 
     // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
-    private static Proposal[] WithoutLock(StatusFacts facts, EtcdMember member)
+    private static Proposal[] WithoutLock(ClusterFacts facts, EtcdMember member)
         => facts.CanChange(member) || facts.View.Find(member)?.Id is not { } id
             || facts.Unreachable.Any(facts.IsHealthy) ? [] :
         [

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
@@ -8,7 +9,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class MemberStatuses
 {
     /// <summary>Returns the status of every member, with its findings and the recommended actions.</summary>
-    public static IReadOnlyList<EtcdMemberStatus> Of(StatusFacts facts)
+    public static IReadOnlyList<EtcdMemberStatus> Of(ClusterFacts facts)
     {
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         IEnumerable<EtcdMemberStatus> all =
@@ -16,7 +17,26 @@ internal static class MemberStatuses
             .. facts.Topology.Members.Select(facts.StatusOf),
             .. facts.Quorum.Members.Where(m => m.Member is null || facts.View.Find(m.Member) != m).Select(m => Of(facts.View, null, m, "")),
         ];
-        return [.. all.Select(status => WithFindings(status, findings) with { StagingPath = facts.Cluster.Staged.Path })];
+        return [.. all.Select(status => WithFindings(status, findings) with { StagingPath = facts.Staged.Path })];
+    }
+
+    /// <summary>Returns the status of a member of the topology, without its findings.</summary>
+    public static EtcdMemberStatus StatusOf(this ClusterFacts facts, EtcdMember member)
+    {
+        InspectedHost? host = facts.HostOf(member);
+        EtcdMemberStatus status = Of(facts.View, member, facts.View.Find(member), host?.Log ?? "");
+        if (host is not null && facts.AwaitsBootstrap(member)
+            && status is { State: EtcdMemberState.DataLost, Data: EtcdDataOwner.None })
+        {
+            string log = host.Log.Length > 0 ? $" (etcd's log: {host.Log})" : "";
+            status = host.Etcd.MayRun
+                ? status with { State = EtcdMemberState.StartFailed, Reason = $"etcd is installed on {member}, but has never started{log}" }
+                : status with { State = EtcdMemberState.NotStarted, Reason = "etcd is not installed" };
+        }
+
+        return status.State == EtcdMemberState.StartFailed && host?.StartFailure is { } cause
+            ? status with { Reason = Advice.AsEvidence(cause.Message) }
+            : status;
     }
 
     /// <summary>Returns the status of one member.</summary>

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -14,7 +15,7 @@ internal static class NotCheckedFindings
 
     private static IEnumerable<EtcdFinding> Failed(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         foreach (EtcdMember member in facts.Unreachable)
         {
             bool isHealthy = facts.View.Find(member) is { ServingState: EtcdServingState.Serving };
@@ -23,7 +24,7 @@ internal static class NotCheckedFindings
                 isHealthy ? [Proposals.Manual($"Fix the SSH login to {member}, or use -SkipHostCheck to check only etcd.", member)] : []);
         }
 
-        foreach (EtcdMember member in facts.OwnHosts.Select(h => h.Member).Where(m => facts.DetailsOf(m).FreeBytes is null))
+        foreach (EtcdMember member in facts.OwnHosts.Where(h => h.FreeBytes is null).Select(h => h.Member))
         {
             yield return advice.Finding(CheckFailed, NotChecked, member.Name, "the free disk space could not be measured");
         }
@@ -55,7 +56,7 @@ internal static class NotCheckedFindings
         }
     }
 
-    private static IEnumerable<string> Skipped(StatusFacts facts)
+    private static IEnumerable<string> Skipped(ClusterFacts facts)
     {
         bool isReadOnly = facts.Topology.ManagedBy != EtcdManager.EtcdHa;
         if (facts.AreHostsSkipped)

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// The commands that the diagnosis can recommend. Each method evaluates the preconditions of the command's procedure in the observed
 /// state, using the same rules as the procedure.
 /// </summary>
-internal sealed class Proposals(StatusFacts facts)
+internal sealed class Proposals(ClusterFacts facts)
 {
     public const string ImportCmdlet = "Import-EtcdCluster";
     public const string RepairCmdlet = "Repair-EtcdMember";
@@ -26,7 +26,7 @@ internal sealed class Proposals(StatusFacts facts)
 
     private EtcdTopology Topology => facts.Topology;
 
-    private bool HasCa => facts.Cluster.Staged.Ca is not null;
+    private bool HasCa => facts.Staged.Ca is not null;
 
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
@@ -52,8 +52,8 @@ internal sealed class Proposals(StatusFacts facts)
             DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
-            IsPossible = facts.AreHostsSkipped || facts.Cluster.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
-                && (facts.Cluster.OwnerOf(h) == Ownership.Ours || facts.Cluster.RoleOf(h) == HostRole.Member
+            IsPossible = facts.AreHostsSkipped || facts.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
+                && (facts.OwnerOf(h) == Ownership.Ours || facts.RoleOf(h) == HostRole.Member
                     || (!HasCa && Topology.ClusterId is null))),
         };
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
@@ -103,7 +103,7 @@ internal sealed class Proposals(StatusFacts facts)
             OnMembers($"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", Install, members),
             HasCa && CanLock && members.All(m => CanRestart(m)
                 && facts.HostOf(m)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember }));
-        if (members.Any(m => facts.DetailsOf(m).HasExitedWithEditedManifest))
+        if (members.Any(m => facts.HostOf(m) is { HasExitedWithEditedManifest: true }))
         {
             install = install with { DataLoss = "edits to the manifest that are not in the topology" };
         }
@@ -122,7 +122,7 @@ internal sealed class Proposals(StatusFacts facts)
         // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the
         // silent members do not answer on their own hosts either.
         bool isConfirmed = facts.Quorum.HasQuorum == false && !facts.AreAllAwaitingFirstQuorum;
-        bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || facts.DetailsOf(h.Member).IsAwaitingFirstQuorum
+        bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || h.IsAwaitingFirstQuorum
             || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
         return Require(
             isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true),
@@ -145,7 +145,7 @@ internal sealed class Proposals(StatusFacts facts)
         ChangeMembers(
             OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", RemoveMember, member) with { DataLoss = OneCopy(member) },
             member, member, leavesHost: true),
-        Topology.Members.Count > 1 && (!Topology.HoldsCaKey(member) || facts.Cluster.Staged.HasCaKey));
+        Topology.Members.Count > 1 && (!Topology.HoldsCaKey(member) || facts.Staged.HasCaKey));
 
     /// <summary>Returns the command that removes a member that is not in the topology.</summary>
     public Proposal Remove(EtcdQuorumMember other) => new($"Remove {other.Name} from the cluster.", "Remove-EtcdMember")
@@ -208,7 +208,7 @@ internal sealed class Proposals(StatusFacts facts)
         {
             Arguments = [("AcceptDataLoss", Topology.ToString())],
             Request = new(Operate, Topology.Members) { WorksOnReadOnlyCluster = true },
-            IsPossible = Topology.Members.All(facts.CanChange) && facts.Cluster.Members.All(host => facts.IsHealthy(host.Member)),
+            IsPossible = Topology.Members.All(facts.CanChange) && facts.Members.All(host => facts.IsHealthy(host.Member)),
             DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
         };
         return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
@@ -244,7 +244,7 @@ internal sealed class Proposals(StatusFacts facts)
             IsPossible = (proposal.IsPossible || leavesHost) && CanChangeMembers(before, after)
                 && (MemberListRule.Find(facts.Quorum, before) is null || IsAllowed(new(EtcdQuorumAction.Remove, before))),
         };
-        return !proposal.IsPossible || !UnfinishedRule.EndsRollback(facts.Cluster, proposal.Request!) ? proposal
+        return !proposal.IsPossible || !UnfinishedRule.EndsRollback(facts, proposal.Request!) ? proposal
             : proposal.With("FinishUpgrade", true) with
             {
                 Request = proposal.Request! with { MayFinishUpgrade = true },

@@ -20,12 +20,12 @@ internal static class QuorumFindings
 
     public static EtcdFinding? OfInstallation(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
-        InspectedHost[] running = [.. facts.Cluster.Hosts.Where(h => h.Etcd.Own.Count > 0)];
-        if (facts.Cluster.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null
-            || facts.Cluster.Hosts.Any(h => facts.Cluster.RoleOf(h) is HostRole.Leftover or HostRole.Foreign)
-            || running.Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.Cluster.RoleOf(h) == HostRole.Unknown)
-            || facts.Health.Any(h => h.ClusterId is not null && facts.Cluster.ClusterId is null))
+        ClusterFacts facts = advice.Facts;
+        InspectedHost[] running = [.. facts.Hosts.Where(h => h.Etcd.Own.Count > 0)];
+        if (facts.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null
+            || facts.Hosts.Any(h => facts.RoleOf(h) is HostRole.Leftover or HostRole.Foreign)
+            || running.Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.RoleOf(h) == HostRole.Unknown)
+            || facts.Health.Any(h => h.ClusterId is not null && facts.ClusterId is null))
         {
             return null;
         }
@@ -43,7 +43,7 @@ internal static class QuorumFindings
 
         string evidence = running.Length == 0 ? "the cluster is not installed"
             : $"the installation is unfinished: etcd runs on {Proposals.Names(running.Select(h => h.Member))}, but has never had a quorum";
-        return facts.Cluster.Hosts.Count == facts.Topology.Members.Count
+        return facts.Hosts.Count == facts.Topology.Members.Count
             ? advice.Finding(NotInstalled, Critical, null, evidence, install)
             : advice.Finding(
                 NotInstalled, Critical, null, "no member responds, and the topology has no cluster ID",
@@ -52,7 +52,7 @@ internal static class QuorumFindings
 
     public static EtcdFinding OfSeparateClusters(Advice advice)
     {
-        EtcdMember[] members = [.. advice.Facts.Cluster.SeparateClusters.Select(h => h.Member)];
+        EtcdMember[] members = [.. advice.Facts.SeparateClusters.Select(h => h.Member)];
         return advice.Finding(
             SeparateClusters, Critical, null,
             $"{Proposals.Names(members)} each run a separate cluster, as after 'etcdutl snapshot restore' without --initial-cluster. "
@@ -91,13 +91,13 @@ internal static class QuorumFindings
 
     public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (facts.HasQuorum)
         {
             yield break;
         }
 
-        IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts.Cluster) ? [] : Recovery(advice);
+        IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice);
         string reached = string.Join(", ", Reached(facts.Quorum).Select(m => m.Name));
         yield return !IsLost(facts.Quorum) ? advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery)
             : advice.Finding(
@@ -110,7 +110,7 @@ internal static class QuorumFindings
 
     private static IEnumerable<Proposal> Recovery(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (facts.AreHostsSkipped)
         {
             return [new("Inspect the hosts, to find out whether the members can be started or must be restored.", "Get-EtcdCluster")];
@@ -120,7 +120,7 @@ internal static class QuorumFindings
         EtcdMember[] voters = [.. facts.Topology.Members.Where(m => facts.View.Find(m) is not { IsLearner: true })];
         InspectedHost[] intact =
         [
-            .. facts.Cluster.Members.Where(h => voters.Contains(h.Member)
+            .. facts.Members.Where(h => voters.Contains(h.Member)
                 && facts.StatusOf(h.Member).State is not (EtcdMemberState.DataLost or EtcdMemberState.DataUnavailable)),
         ];
         EtcdMember[] unreachable = [.. facts.Unreachable];
@@ -163,7 +163,7 @@ internal static class QuorumFindings
     }
 
     // Returns what to check if enough members have their data, but no command can start any more of them.
-    private static Proposal Investigate(StatusFacts facts, InspectedHost[] intact)
+    private static Proposal Investigate(ClusterFacts facts, InspectedHost[] intact)
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
         return Proposals.Manual(
@@ -176,9 +176,9 @@ internal static class QuorumFindings
     }
 
     // Restart-EtcdMember is refused here, because the quorum guard cannot tell whether a member that does not respond is serving clients.
-    private static IEnumerable<Proposal> EndHanging(StatusFacts facts, InspectedHost[] intact) =>
+    private static IEnumerable<Proposal> EndHanging(ClusterFacts facts, InspectedHost[] intact) =>
         from host in intact
-        where facts.DetailsOf(host.Member).IsAwaitingFirstQuorum
+        where host.IsAwaitingFirstQuorum
             && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }
             && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
         select Proposals.Manual($"Run 'kill -KILL {host.Etcd.Own[0].Id}' on its host. The kubelet starts etcd again.", host.Member)

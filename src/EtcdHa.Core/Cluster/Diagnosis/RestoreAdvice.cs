@@ -14,7 +14,7 @@ internal static class RestoreAdvice
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
     public static IEnumerable<Proposal> Of(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
         IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first, .. OfLastSurvivor(advice)] : Restores(advice);
         return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
@@ -31,11 +31,11 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
-    public static IEnumerable<InspectedHost> Survivors(StatusFacts facts) => facts.OwnHosts.Where(facts.Cluster.HasOwnData);
+    public static IEnumerable<InspectedHost> Survivors(ClusterFacts facts) => facts.OwnHosts.Where(facts.HasOwnData);
 
     private static Proposal? Prerequisite(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (!advice.Commands.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
@@ -55,7 +55,7 @@ internal static class RestoreAdvice
                 + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", survivor.Member);
         }
 
-        if (facts.Cluster.Staged.Ca is null)
+        if (facts.Staged.Ca is null)
         {
             return advice.Commands.Refresh();
         }
@@ -64,28 +64,27 @@ internal static class RestoreAdvice
         // the topology and is the newest data, the cluster was restored from another workstation.
         InspectedHost[] blocking =
         [
-            .. advice.Commands.BlockingRestore().OrderBy(h => Position(facts, h))
+            .. advice.Commands.BlockingRestore().OrderBy(Position)
                 .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
         ];
         return blocking.Length == 0 ? null
-            : blocking[^1].ClusterId != facts.Cluster.ClusterId && facts.Cluster.OwnerOf(blocking[^1]) == Ownership.Ours
-                && Survivors(facts).MaxBy(h => Position(facts, h))!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
+            : blocking[^1].ClusterId != facts.ClusterId && facts.OwnerOf(blocking[^1]) == Ownership.Ours
+                && Survivors(facts).MaxBy(Position)!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
 
     // A single member needs no new hosts, so it is the fastest way out when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
         => Survivors(advice.Facts).Where(_ => !advice.Commands.CanLock)
-            .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(h => Position(advice.Facts, h)).Take(1)
+            .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(Position).Take(1)
             .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
-    private static (long? Revision, ulong? Index) Position(StatusFacts facts, InspectedHost host)
-        => (facts.DetailsOf(host.Member).Position?.Revision, facts.DetailsOf(host.Member).Position?.Index);
+    private static (long? Revision, ulong? Index) Position(InspectedHost host) => (host.Position?.Revision, host.Position?.Index);
 
     private static IEnumerable<Proposal> Restores(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         ClusterHistory history = facts.History;
         Source[] all = Sources(advice);
         Source[] sources = [.. all.Where(source => facts.DataLoss is not null || !history.IsAfterLoss(source.Copy))];
@@ -112,7 +111,7 @@ internal static class RestoreAdvice
             .. (better.Length > 0 ? restores : restores.DefaultIfEmpty(OfUnknownSnapshot(advice))).Select(WithWritesOfRunningMembers),
             .. all.Except(sources).Select(source => source.Restore with { DataLoss = "all data from before the cluster started empty" })
                 .Select(restore => restore.If(EtcdActionCondition.DataIsUnwanted, "If you need only what was written since the data loss")),
-            .. doubtful.Where(h => facts.IsDamaged(h.Member)).OrderByDescending(h => Position(facts, h))
+            .. doubtful.Where(h => facts.IsDamaged(h.Member)).OrderByDescending(Position)
                 .Select(h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")),
         ];
 
@@ -124,12 +123,12 @@ internal static class RestoreAdvice
             : restore;
     }
 
-    private static bool IsDoubtful(StatusFacts facts, InspectedHost host) => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
+    private static bool IsDoubtful(ClusterFacts facts, InspectedHost host) => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
 
     // Returns the copies of the data that a restore can use at once, best first.
     private static Source[] Sources(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         ClusterHistory history = facts.History;
         DataLoss? loss = facts.DataLoss;
         IEnumerable<Source> sources =
@@ -138,7 +137,7 @@ internal static class RestoreAdvice
                where !facts.ServesSeparateClusters && !IsDoubtful(facts, host)
                let copy = facts.RevisionOf(host)!
                where loss is null || copy.HasUidKey == true || copy.Revision > loss.Revision
-               select new Source(OfMember(advice, host.Member), copy, Position(facts, host).Index),
+               select new Source(OfMember(advice, host.Member), copy, Position(host).Index),
             .. from key in facts.UidKeys
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
                select new Source(OfMember(advice, key.Key), new(key.Value.Revision, $"the data of {key.Key}", null), null),
@@ -155,14 +154,14 @@ internal static class RestoreAdvice
     // Returns the step that makes a backup usable if it is better than every source: a download, or a decryption.
     private static IEnumerable<Proposal> Unavailable(Advice advice, KnownRevision? best)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         ClusterHistory history = facts.History;
         DataLoss? loss = facts.DataLoss;
         IEnumerable<Source> backups =
         [
             .. from host in facts.OwnHosts
                from backup in host.Backups
-               where facts.Cluster.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
+               where facts.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
                    && facts.Backups?.Any(copy => (copy.ClusterId, copy.Time) == (backup.ClusterId, backup.Time)) != true
                let download = new Proposal(
                    $"Download the scheduled backup with revision {backup.Revision}, and then run Get-EtcdCluster with -BackupPath.",
@@ -172,7 +171,7 @@ internal static class RestoreAdvice
                    null),
             .. from backup in facts.Backups ?? []
                where backup is { IsEncrypted: true, IsVerified: true }
-                   && facts.Cluster.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
+                   && facts.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
                let decrypt = Proposals.Manual($"Decrypt {backup.Path} with Unprotect-EtcdSnapshot, and then run this command again.")
                select new Source(decrypt, KnownRevision.Of(backup), null),
         ];

@@ -15,10 +15,10 @@ internal static partial class UnfinishedFindings
 {
     public static IEnumerable<EtcdFinding> OfRestore(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
-        if (!UnfinishedRule.IsRestoring(facts.Cluster))
+        ClusterFacts facts = advice.Facts;
+        if (!UnfinishedRule.IsRestoring(facts))
         {
-            if (UnfinishedRule.WithFinishedRestore(facts.Cluster) is { Count: > 0 } hosts)
+            if (UnfinishedRule.WithFinishedRestore(facts) is { Count: > 0 } hosts)
             {
                 yield return advice.Finding(
                     RestoreUnfinished, Info, null,
@@ -46,7 +46,7 @@ internal static partial class UnfinishedFindings
 
     public static IEnumerable<EtcdFinding> OfMemberChange(Advice advice)
     {
-        ClusterFacts cluster = advice.Facts.Cluster;
+        ClusterFacts cluster = advice.Facts;
 
         // A record can be left over from a change that never began, or on a host that missed the end of the change. It counts only if the
         // member list shows an unfinished change that the recorded command would finish.
@@ -63,7 +63,7 @@ internal static partial class UnfinishedFindings
     /// <summary>Returns null if no migration is unfinished.</summary>
     public static EtcdFinding? OfMigration(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         if (facts.Migration is not { } recorded)
         {
             return null;
@@ -94,11 +94,11 @@ internal static partial class UnfinishedFindings
 
     public static IEnumerable<EtcdFinding> OfUpgrade(Advice advice)
     {
-        StatusFacts facts = advice.Facts;
+        ClusterFacts facts = advice.Facts;
         Version[] versions = [.. facts.Health.Select(h => EtcdImage.VersionOf(h.Version ?? "")).OfType<Version>().Distinct().Order()];
-        string?[] records = [.. facts.Cluster.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.Upgrade))];
+        string?[] records = [.. facts.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.Upgrade))];
         bool isRecordedEverywhere = records.Length == facts.Topology.Members.Count && !records.Contains(null);
-        if (!UnfinishedRule.IsUpgrading(facts.Cluster) && !isRecordedEverywhere && versions.DistinctBy(v => v.Minor).Count() < 2)
+        if (!UnfinishedRule.IsUpgrading(facts) && !isRecordedEverywhere && versions.DistinctBy(v => v.Minor).Count() < 2)
         {
             yield break;
         }
@@ -123,7 +123,7 @@ internal static partial class UnfinishedFindings
 
     public static IEnumerable<EtcdFinding> OfCaRotation(Advice advice)
     {
-        ClusterFacts cluster = advice.Facts.Cluster;
+        ClusterFacts cluster = advice.Facts;
         if (cluster.Staged.IsRotatingCa)
         {
             yield return advice.Finding(
@@ -147,7 +147,7 @@ internal static partial class UnfinishedFindings
     private static Proposal? FinishMemberChange(Advice advice, Match command)
     {
         (string name, string address) = (command.Groups["name"].Value, command.Groups["address"].Value);
-        (StatusFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
         EtcdMember? member = facts.Topology.Members.FirstOrDefault(m => m.Name == name);
         EtcdQuorumMember? listed = member is null ? null : MemberListRule.Find(facts.Quorum, member);
         return command.Groups["verb"].Value switch

@@ -11,17 +11,16 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 /// <param name="hosts">The SSH sessions to the hosts. If null, no host is inspected, and the state of an unresponsive member stays
 /// unknown.</param>
-/// <param name="hostTime">The timeout for inspecting a host; 5 s by default. If the SSH login takes longer, it continues in the background,
-/// and the next observation uses that connection.</param>
-internal sealed class ClusterObserver(
-    EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock, TimeSpan? hostTime = null)
+internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock)
 {
     // The maximum number of members that is accepted in a member list from etcd. A longer or empty list is treated as invalid.
     private const int MaxMembers = 64;
 
     private static readonly TimeSpan PromptResponseTime = TimeSpan.FromSeconds(1);
 
-    private readonly TimeSpan _hostTime = hostTime ?? EtcdHealthClient.DefaultCommandTimeout;
+    // A login that takes longer continues in the background, and the next observation uses that connection.
+    private static readonly TimeSpan HostTime = EtcdHealthClient.DefaultCommandTimeout;
+
     private (ClusterView View, long At)? _last;
 
     /// <summary>Forgets the last observed cluster state. This restarts the measurement of how long the cluster has been stable.</summary>
@@ -50,8 +49,18 @@ internal sealed class ClusterObserver(
         }
 
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
-        IReadOnlyList<EtcdEndpointHealth> rows = await healthCheck;
+        ClusterView view = await ViewOfAsync(await healthCheck, seen, cancellationToken);
+        view = view.After(_last?.View, _last is { } last ? clock.GetElapsedTime(last.At, at) : default);
+        _last = (view, at);
+        return view;
+    }
 
+    /// <summary>Finds the cluster ID and reads the member list. No other code does this for a topology.</summary>
+    /// <param name="rows">The health check of each member of the topology.</param>
+    /// <param name="seen">The hosts that were inspected, by member name.</param>
+    public async Task<ClusterView> ViewOfAsync(
+        IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
+    {
         // Determine the cluster ID. If the members report different IDs, prefer the topology's ID, and then the ID that is most common
         // among the members that have a quorum.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId)
@@ -74,7 +83,7 @@ internal sealed class ClusterObserver(
         EtcdEndpointHealth[] serving =
             [.. members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Health).OfType<EtcdEndpointHealth>()];
         (string?, ulong?)[] leaders = [.. serving.Where(r => r.MemberId is not null).Select(r => (r.LeaderId, r.RaftTerm)).Distinct()];
-        ClusterView view = new()
+        return new()
         {
             Quorum = new()
             {
@@ -85,12 +94,10 @@ internal sealed class ClusterObserver(
                 Problems = [.. Problems(members, list is not null, leaders)],
             },
             Hosts = seen,
+            Answers = rows,
             Leader = leaders is [({ } id, { } term)] ? (id, term) : null,
             IsCorrupt = serving.Any(r => r.Alarms.Contains("CORRUPT")),
         };
-        view = view.After(_last?.View, _last is { } last ? clock.GetElapsedTime(last.At, at) : default);
-        _last = (view, at);
-        return view;
     }
 
     private static IEnumerable<string> Problems(
@@ -198,7 +205,7 @@ internal sealed class ClusterObserver(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
         => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>
         {
-            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), _hostTime, cancellationToken) is { } host)
+            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken) is { } host)
             {
                 seen[member.Name] = host;
             }

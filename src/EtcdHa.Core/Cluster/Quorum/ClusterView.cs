@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 
@@ -16,6 +17,12 @@ internal sealed record ClusterView
     /// The observed state of each member's host, keyed by member name. A host that was not queried or did not respond has no entry.
     /// </summary>
     public required IReadOnlyDictionary<string, HostEtcd> Hosts { get; init; }
+
+    /// <summary>The result of the health check at each topology member's client URL, whichever member answered there.</summary>
+    public IReadOnlyList<EtcdEndpointHealth> Answers { get; init; } = [];
+
+    /// <summary>etcd's member list; null if no member returned it.</summary>
+    public IReadOnlyList<EtcdClusterMember>? MemberList => Quorum.IsMemberListKnown ? [.. Quorum.Members.Select(EntryOf)] : null;
 
     /// <summary>The leader and its term if all healthy members agree on them; otherwise null.</summary>
     public (string LeaderId, ulong Term)? Leader { get; init; }
@@ -44,6 +51,22 @@ internal sealed record ClusterView
     /// </summary>
     public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
+
+    public static ClusterView NotQueried(EtcdTopology topology, string reason) => new()
+    {
+        Hosts = new Dictionary<string, HostEtcd>(),
+        Quorum = new()
+        {
+            Topology = topology,
+            IsMemberListKnown = false,
+            Problems = [reason],
+            Members =
+            [
+                .. topology.Members.Select(
+                    m => new EtcdQuorumMember { Name = m.Name, Member = m, ServingState = EtcdServingState.Unknown, Reason = reason }),
+            ],
+        },
+    };
 
     /// <summary>
     /// Checks whether the cluster has had no quorum for so long that a leader election or a brief overload cannot be the cause.
@@ -121,6 +144,10 @@ internal sealed record ClusterView
         StableFor = HasSameLeaderAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.StableFor + passed : TimeSpan.Zero,
         LostFor = Quorum.HasQuorum == false && earlier.Quorum.HasQuorum == false ? earlier.LostFor + passed : TimeSpan.Zero,
     };
+
+    private static EtcdClusterMember EntryOf(EtcdQuorumMember member) => member.HasStarted
+        ? new(member.Id ?? "", member.Name, member.PeerUrls, member.LacksClientUrl ? [] : [member.Health?.Endpoint ?? ""], member.IsLearner)
+        : new(member.Id ?? "", "", member.PeerUrls, [], member.IsLearner);
 
     private bool HasSameLeaderAs(ClusterView earlier)
         => Leader is { } leader && (leader == earlier.Leader || leader == (earlier.SuccessorId, earlier.Leader?.Term + 1));

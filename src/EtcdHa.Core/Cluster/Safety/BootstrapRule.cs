@@ -27,7 +27,7 @@ internal static class BootstrapRule
             Auxiliary or ConfigureClients or ScheduleBackups or UninstallCluster or Restore or Migrate => [],
             _ => empty,
         };
-        if (!facts.IsBootstrapped || (startable.Length < facts.Quorum && !startable.Any(h => CanBootstrap(h, startable))))
+        if (!facts.IsBootstrapped || (startable.Length < facts.Majority && !startable.Any(h => CanBootstrap(h, startable))))
         {
             return null;
         }

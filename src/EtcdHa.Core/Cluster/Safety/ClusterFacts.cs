@@ -7,73 +7,25 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>How a host is related to the topology's cluster.</summary>
-internal enum HostRole
-{
-    /// <summary>The host has etcd data that belongs to the topology's cluster.</summary>
-    Member,
-
-    /// <summary>The host has no readable etcd data.</summary>
-    Empty,
-
-    /// <summary>
-    /// The host has leftover etcd data. The data has a different cluster ID than this cluster, but no other cluster is using the host. This
-    /// can happen after a restore from a snapshot, which changes the cluster ID. A host that was unreachable during the restore still has
-    /// data with the old cluster ID.
-    /// </summary>
-    Leftover,
-
-    /// <summary>The host belongs to another cluster.</summary>
-    Foreign,
-
-    /// <summary>
-    /// EtcdHa did not inspect the etcd data on the host, because etcd there does not use the data directory that the topology specifies.
-    /// </summary>
-    Unknown,
-}
-
-/// <summary>The contents of the staging folder.</summary>
-/// <param name="Path">The absolute path of the folder.</param>
-internal sealed record StagedFacts(string Path)
-{
-    /// <summary>
-    /// The topology that was last applied from this staging folder; null if there is none. It is the only record of a generated
-    /// initial-cluster-token.
-    /// </summary>
-    public EtcdTopology? Topology { get; init; }
-
-    /// <summary>Whether the staging folder contains the files of an unfinished CA rotation.</summary>
-    public bool IsRotatingCa { get; init; }
-
-    public PlacedCertificate? Ca { get; init; }
-
-    public bool HasCaKey { get; init; }
-
-    /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
-    public ClusterRecord? Record { get; init; }
-
-    /// <summary>
-    /// The leaf certificates in the staging folder. The dictionary key is the member name and the certificate name, such as
-    /// <c>etcd/peer</c>.
-    /// </summary>
-    public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
-        = new Dictionary<(string, string), PlacedCertificate>();
-}
-
 /// <summary>
-/// The facts that EtcdHa's safety checks evaluate before a command changes the cluster. The facts describe the workstation, the reachable
-/// hosts, and etcd's member list.
+/// Everything that was observed about a cluster: on the workstation, on the hosts and in etcd. It is the only input of the safety rules, of
+/// each operation's refusal, and of the diagnosis. A part that was not requested, or could not be read, is null or empty.
 /// </summary>
-/// <param name="Hosts">The hosts that could be inspected.</param>
-internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
+/// <param name="Hosts">The hosts that could be inspected. <see cref="HostErrors"/> has the reason for each of the others.</param>
+internal sealed partial record ClusterFacts(
+    EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
     // Every rule asks for the role of every host many times. A field would not work, because a copy made with "with" would keep its value.
     private static readonly ConditionalWeakTable<ClusterFacts, Conclusions> Cache = [];
+
+    public FactParts Parts { get; init; } = FactParts.Hosts;
+
+    /// <summary>Why a host could not be inspected, by member name.</summary>
+    public IReadOnlyDictionary<string, string> HostErrors { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The ID of the etcd cluster that is running with a quorum on the topology's hosts; null if there is no quorum.</summary>
     public string? RunningClusterId { get; init; }
@@ -91,7 +43,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// </summary>
     public bool IsMemberListOutdated => Cached.IsMemberListOutdated ??= MemberList is not null && UidKeys.Count > 0
         && QuorumRule.IsMajority(Topology.Members.Count(member => EntryAt(member) is not null), MemberList.Count)
-        && History.LossOf(RunningClusterId, UidKeys) is not null;
+        && RecordedHistory.LossOf(RunningClusterId, UidKeys) is not null;
 
     /// <summary>The member list with which the topology can be compared; null if the list is unknown or outdated.</summary>
     public IReadOnlyList<EtcdClusterMember>? CurrentMemberList => IsMemberListOutdated ? null : MemberList;
@@ -106,7 +58,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
-    public int Quorum => (Topology.Members.Count / 2) + 1;
+    public int Majority => (Topology.Members.Count / 2) + 1;
 
     /// <summary>
     /// The etcd cluster ID; null if the cluster has not been started yet. The ID normally comes from the topology. If the topology has no
@@ -120,8 +72,13 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public ClusterIdentity Identity => Cached.Identity;
 
     /// <summary>The revisions that the staging folder, the hosts' records and the scheduled backups show.</summary>
-    public ClusterHistory History
-        => Cached.History ??= ClusterHistory.Of(Identity, Staged.Record, Hosts.Select(host => (host.Member, host.Records, host.Backups)));
+    public ClusterHistory RecordedHistory => Cached.RecordedHistory
+        ??= ClusterHistory.Of(Identity, Staged.Record, Hosts.Select(host => (host.Member, host.Records, host.Backups)));
+
+    /// <summary>The recorded revisions, and those of the backups on the workstation and of the unhealthy members' databases.</summary>
+    public ClusterHistory History => Cached.History ??= RecordedHistory.With(Backups ?? [])
+        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(s => s.Revision))
+        .With(Members.Select(RevisionOf).OfType<KnownRevision>());
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
@@ -164,6 +121,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
 
+    public InspectedHost? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
+
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
@@ -176,6 +135,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
                 && (other.ClusterId == host.ClusterId || host.Identity.Uid is null)));
         return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
     }
+
+    public Ownership OwnerOf(SavedSnapshot snapshot) => Identity.Owns(snapshot.Identity);
 
     /// <summary>Checks whether a host has data of this cluster, whether current or from before a restore.</summary>
     public bool HasOwnData(InspectedHost host)
@@ -243,6 +204,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     private sealed class Conclusions(ClusterIdentity identity)
     {
         public ClusterIdentity Identity => identity;
+
+        public ClusterHistory? RecordedHistory { get; set; }
 
         public ClusterHistory? History { get; set; }
 

@@ -24,7 +24,7 @@ internal static class FreshnessRule
     /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
-        string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
+        string[] moved = facts.WithoutData.Count() >= facts.Majority ? [.. MemberDifferences(facts)] : [];
         string[] newer = [.. moved, .. Unlisted(facts)];
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop or Migrate) ? Stale(facts, string.Join("; ", newer)) : null;
     }
@@ -77,7 +77,7 @@ internal static class FreshnessRule
 
         // The cluster that has a quorum is the current one, however many of the topology's hosts have other data.
         bool isCurrent = newer is not null && (facts.RunningClusterId is { } running ? running == newer.Key
-            : newer.Count() >= facts.Quorum || !facts.Members.Any());
+            : newer.Count() >= facts.Majority || !facts.Members.Any());
         return isCurrent && !UnfinishedRule.IsRestoring(facts) && facts.SeparateClusters.Count == 0
             ? $"the hosts have cluster ID {newer!.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
             : null;

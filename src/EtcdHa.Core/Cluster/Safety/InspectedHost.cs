@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
@@ -9,7 +10,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>The state of a member's host. The safety checks use this state to decide whether a command may change the cluster.</summary>
+/// <summary>One host in the <see cref="ClusterFacts"/>. A part that was not requested is null or empty.</summary>
 /// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
 /// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host, each with the command that finishes it.</param>
@@ -22,6 +23,44 @@ internal sealed partial record InspectedHost(
     public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
     public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
+
+    /// <summary>The free space on the file system of the data directory, in bytes; null if it could not be measured.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>The size of etcd's database file, in bytes; null if the file does not exist.</summary>
+    public long? DatabaseSize { get; init; }
+
+    public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
+
+    public ScheduledBackups? BackupTimer { get; init; }
+
+    /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
+    public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
+
+    /// <summary>Whether etcd is not running, and its manifest is invalid or differs from the one that the topology describes.</summary>
+    public bool HasExitedWithEditedManifest { get; init; }
+
+    /// <summary>The last error in etcd's log. Read only for an unhealthy member.</summary>
+    public string Log { get; init; } = "";
+
+    /// <summary>Why etcd does not start. Read only if the host has a manifest but neither a process nor data; null if unknown.</summary>
+    public EtcdHostException? StartFailure { get; init; }
+
+    /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
+    public DataPosition? Position { get; init; }
+
+    /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>
+    public bool? HasUidKey { get; init; }
+
+    /// <summary>
+    /// Whether etcd accepts TCP connections from its own host, but completes no TLS handshake. etcd behaves like this from its start until
+    /// it first has a quorum, and when it hangs. A handshake from the workstation does not count, because a network fault can make it time
+    /// out too.
+    /// </summary>
+    public bool IsAwaitingFirstQuorum { get; init; }
+
+    /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
+    public EtcdRunJournal? LockHolder { get; init; }
 
     public ClusterIdentity Identity
         => ClusterIdentity.OfHost(ClusterId, Records, Ca, Certificates.GetValueOrDefault(KubeadmCertificates.PeerName));
@@ -60,7 +99,7 @@ internal sealed partial record InspectedHost(
     /// </summary>
     public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
-    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member)
+    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology);
@@ -68,15 +107,32 @@ internal sealed partial record InspectedHost(
             KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
+        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
+        HostQuery<long?> free = If(FactParts.DiskSpace, DataDirectoryState.FreeSpaceQuery(topology));
+        HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
+        HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
         return new("", Read)
         {
-            Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query],
+            Needs =
+            [
+                etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
+                size, free, holder, timer,
+            ],
         };
+
+        HostQuery<T?> If<T>(FactParts part, HostQuery<T> query)
+            => parts.HasFlag(part) ? new("", answer => answer.Of(query)) { Needs = [query] } : new("", _ => default);
 
         InspectedHost Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
                 AppliedSettings = answer.Of(decisions),
+                Data = answer.Of(data),
+                DatabaseSize = answer.Of(size),
+                FreeBytes = answer.Of(free),
+                LockHolder = answer.Of(holder),
+                BackupTimer = answer.Of(timer),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
@@ -41,6 +42,16 @@ internal sealed class BackupSchedule(ClusterContext context)
             }
         }));
         return new EtcdBackupSchedule { Topology = topology, Time = now, Hosts = rows };
+    }
+
+    /// <summary>Returns the state of the scheduled backups; null if neither the topology nor a host has a schedule.</summary>
+    public static EtcdBackupSchedule? Of(ClusterFacts facts)
+    {
+        IEnumerable<EtcdBackupScheduleHost> rows = facts.Topology.Members.Select(member => facts.HostOf(member)?.BackupTimer is { } timer
+            ? Row(member, timer, facts.Now)
+            : new(member, EtcdBackupScheduleState.Unknown, facts.HostErrors.GetValueOrDefault(member.Name, "no answer")));
+        EtcdBackupSchedule schedule = new() { Topology = facts.Topology, Time = facts.Now, Hosts = [.. rows] };
+        return facts.Topology.BackupSchedule is not null || schedule.Interval is not null ? schedule : null;
     }
 
     /// <summary>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
-using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -23,8 +23,9 @@ internal sealed class ClusterComparer(ClusterContext context)
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
         PlanRequest request, CancellationToken cancellationToken)
     {
-        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> clusterQuery = QueryAsync(
-            request.Topology, cancellationToken);
+        Task<ClusterView> observing = SkipsMembers
+            ? Task.FromResult(ClusterView.NotQueried(request.Topology, "etcd was not queried"))
+            : new ClusterObserver(request.Topology, context.Etcd, hosts: null, context.Clock).ObserveAsync([], cancellationToken);
         IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -40,13 +41,13 @@ internal sealed class ClusterComparer(ClusterContext context)
 
         // The same image tag can have different digests on different hosts. Treat the digest that most hosts have as the expected one.
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
-        (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await clusterQuery;
+        ClusterView view = await observing;
 
         // Ignore the health results of members that were stopped with Stop-EtcdMember. These members are reported as stopped, and should
         // not also be reported as unhealthy.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
-        EtcdEndpointHealth[] evaluated = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
-        MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, list)];
+        EtcdEndpointHealth[] evaluated = [.. view.Answers.Where(r => !stopped.Contains(r.Member!.Name))];
+        MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, view.MemberList)];
         var rows = new List<EtcdDifference>();
         foreach (MemberFacts facts in allFacts)
         {
@@ -94,18 +95,4 @@ internal sealed class ClusterComparer(ClusterContext context)
         EtcdDifferenceKind.Process => facts.Etcd.Own.Count > 0,
         _ => row.Kind == EtcdDifferenceKind.File && row.Target == facts.State.Resolve(MemberSteps.KubeadmConfigPath),
     };
-
-    private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> QueryAsync(
-        EtcdTopology topology, CancellationToken cancellationToken)
-    {
-        if (SkipsMembers)
-        {
-            return ([], null);
-        }
-
-        IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(topology, cancellationToken);
-        return (rows, rows.FirstOrDefault(r => r.HasQuorum == true) is { } endpoint
-            ? await context.Etcd.MembersAsync(topology, endpoint.Member!, cancellationToken)
-            : null);
-    }
 }

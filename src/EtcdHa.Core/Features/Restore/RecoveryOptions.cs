@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Features.Restore;
 internal static class RecoveryOptions
 {
     /// <returns>The options, best first, then the unusable members and snapshots. Empty if nothing needs recovery.</returns>
-    public static IReadOnlyList<EtcdRecoveryOption> Of(StatusFacts facts)
+    public static IReadOnlyList<EtcdRecoveryOption> Of(ClusterFacts facts)
     {
         bool isHealthy = facts.HasQuorum && facts.Topology.Members.All(m => facts.StatusOf(m).State == EtcdMemberState.Healthy);
         IEnumerable<EtcdFinding> findings = ClusterDiagnosis.Of(facts)
@@ -20,7 +20,7 @@ internal static class RecoveryOptions
         return [.. options, .. facts.HasQuorum && !facts.NeedsRollback ? [] : Unusable(facts, options)];
     }
 
-    private static EtcdRecoveryOption Of(StatusFacts facts, EtcdAction action)
+    private static EtcdRecoveryOption Of(ClusterFacts facts, EtcdAction action)
     {
         EtcdMember[] members = [.. facts.Topology.Members.Where(m => action.Members.Contains(m.Name))];
         EtcdRecoveryOption option = OfMembers(facts, members) with
@@ -50,9 +50,9 @@ internal static class RecoveryOptions
         };
     }
 
-    private static IEnumerable<EtcdRecoveryOption> Unusable(StatusFacts facts, EtcdRecoveryOption[] options) =>
+    private static IEnumerable<EtcdRecoveryOption> Unusable(ClusterFacts facts, EtcdRecoveryOption[] options) =>
     [
-        .. facts.Cluster.Hosts.Except(RestoreAdvice.Survivors(facts)).Select(host => OfMembers(facts, [host.Member])),
+        .. facts.Hosts.Except(RestoreAdvice.Survivors(facts)).Select(host => OfMembers(facts, [host.Member])),
         .. from snapshot in facts.Snapshots
            let owner = facts.OwnerOf(snapshot)
            where owner != Ownership.Ours && options.All(option => option.Source != snapshot.Content.Path)
@@ -64,24 +64,24 @@ internal static class RecoveryOptions
            },
     ];
 
-    private static EtcdRecoveryOption OfMembers(StatusFacts facts, EtcdMember[] members)
+    private static EtcdRecoveryOption OfMembers(ClusterFacts facts, EtcdMember[] members)
     {
-        HostDetails? details = members is [{ } only] ? facts.DetailsOf(only) : null;
+        InspectedHost? host = members is [{ } only] ? facts.HostOf(only) : null;
         return new()
         {
             Topology = facts.Topology,
             Method = EtcdRecoveryMethod.None,
             Source = Proposals.Names(members),
-            AvailableData = string.Join("; ", members.Select(m => (details is null ? $"{m}: " : "") + DescribeData(facts, m))),
-            Revision = details?.Position?.Revision,
-            Index = details?.Position?.Index,
-            Term = details?.Position?.Term,
-            WrittenAt = details?.WrittenAt,
-            Size = details?.DatabaseSize,
+            AvailableData = string.Join("; ", members.Select(m => (members.Length > 1 ? $"{m}: " : "") + DescribeData(facts, m))),
+            Revision = host?.Position?.Revision,
+            Index = host?.Position?.Index,
+            Term = host?.Position?.Term,
+            WrittenAt = host?.Data.WrittenAt,
+            Size = host?.DatabaseSize,
         };
     }
 
-    private static string DescribeData(StatusFacts facts, EtcdMember member)
+    private static string DescribeData(ClusterFacts facts, EtcdMember member)
         => facts.HostOf(member) is not { } host
             ? $"the host does not answer ({facts.HostErrors.GetValueOrDefault(member.Name)?.TrimEnd('.')})"
             : NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is { } obstacle ? obstacle.Message

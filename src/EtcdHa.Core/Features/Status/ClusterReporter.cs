@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
@@ -12,7 +13,7 @@ namespace EtcdHa.Core.Features.Status;
 /// nothing.
 /// </summary>
 /// <param name="facts">The facts for the diagnosis, including the backups and the control plane.</param>
-internal sealed class ClusterReporter(ClusterContext context, StatusFacts facts)
+internal sealed class ClusterReporter(ClusterContext context, ClusterFacts facts)
 {
     /// <summary>Inspects the hosts and creates the cluster report.</summary>
     /// <param name="queryHealth">Checks the health of the etcd endpoints. Null to skip the health check.</param>

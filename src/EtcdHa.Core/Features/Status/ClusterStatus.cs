@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Status;
@@ -6,14 +7,14 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Builds the status of a cluster from the observed facts and their diagnosis. Has no side effects.</summary>
 internal static class ClusterStatus
 {
-    public static EtcdClusterStatus Of(StatusFacts facts)
+    public static EtcdClusterStatus Of(ClusterFacts facts)
     {
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         string[] versions = [.. facts.Health.Select(h => h.Version).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
         (long Size, long Quota, long? InUse)? fullest = DataFindings.Fullest(facts);
         return new EtcdClusterStatus
         {
-            StagingPath = facts.Cluster.Staged.Path,
+            StagingPath = facts.Staged.Path,
             State = ClusterDiagnosis.StateOf(facts, findings),
             Quorum = facts.Quorum,
             Versions = versions,

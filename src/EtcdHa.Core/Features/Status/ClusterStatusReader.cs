@@ -1,5 +1,9 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -14,7 +18,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(options.Timeout);
+        limit.CancelAfter(options.Limits.Cluster);
         try
         {
             // Use WaitAsync, so that the timeout applies even if the status query ignores its cancellation token.
@@ -22,15 +26,15 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            string reason = StatusQuery.Describe(e, options.Timeout);
-            ClusterFacts nothing = new(topology, new(stagingPath), [], clock.GetUtcNow());
-            return ClusterStatus.Of(new(StatusQuery.NotQueried(topology, reason), nothing) { Failure = reason, Backups = options.Backups });
+            string reason = FactLimits.Describe(e, options.Limits.Cluster);
+            ClusterFacts nothing = new(topology, new(stagingPath), [], clock.GetUtcNow()) { Failure = reason, Backups = options.Backups };
+            return ClusterStatus.Of(nothing.With(ClusterView.NotQueried(topology, reason)));
         }
     }
 
     /// <summary>Collects the facts for the diagnosis. A member or host that does not answer is a fact, not an error.</summary>
     /// <exception cref="EtcdStagingException">The staging folder is unreadable or belongs to another cluster.</exception>
-    public async Task<StatusFacts> ReadFactsAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
+    public async Task<ClusterFacts> ReadFactsAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         EtcdStagingException? mismatch = null;
         try
@@ -43,8 +47,65 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         }
 
         using var connections = new SshConnectionPool();
-        ISshConnector pooled = connections.CreateConnector(_ => connector);
-        await using var query = new StatusQuery(topology, stagingPath, new(pooled, targets), options, clock);
-        return await query.RunAsync(cancellationToken) with { StagingError = mismatch };
+        SshAccess ssh = new(connections.CreateConnector(_ => connector), targets);
+        await using ClusterHosts hosts = new(ssh.Connector, member => targets.Resolve(member, topology));
+        EtcdRoute route = topology.ThroughSsh ? EtcdRoute.Ssh : options.Route;
+        ClusterFactsReader reader = new(topology, stagingPath, hosts, () => NewClient(route), clock)
+        {
+            Limits = options.Limits,
+            NewTunneledClient = () => NewClient(EtcdRoute.Ssh),
+        };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(options.Limits.Cluster * 0.9);
+        Task<IReadOnlyList<ControlPlaneCheck>> controlPlane = options.Parts.HasFlag(FactParts.ControlPlane)
+            ? ControlPlaneCertificates.CheckAsync(
+                topology, ssh.Connector, targets, options.Limits.Host, clock.GetUtcNow(), cancellationToken)
+            : Task.FromResult<IReadOnlyList<ControlPlaneCheck>>([]);
+        ClusterFacts facts = await reader.ReadAsync(topology.Members, options.Parts, cancellationToken);
+        facts = facts with
+        {
+            Hosts = options.IgnoresLocks ? [.. facts.Hosts.Select(host => host with { LockHolder = null })] : facts.Hosts,
+            IsThroughSsh = route != EtcdRoute.Direct,
+            StagingError = mismatch,
+            ControlPlane = await controlPlane,
+            Schedule = options.Parts.HasFlag(FactParts.BackupSchedule) ? BackupSchedule.Of(facts) : null,
+            Backups = options.Backups,
+            BackupFolder = options.BackupFolder,
+            Snapshots = options.Snapshots,
+        };
+        if (options.Parts.HasFlag(FactParts.ControlPlane) && facts.HasQuorum && topology.ManagedBy == EtcdManager.EtcdHa)
+        {
+            facts = facts with { KubeadmConfig = await KubeadmConfigStatus.CheckAsync(topology, ssh, options.Limits.Member, limit.Token) };
+        }
+
+        bool mayNeedRestore = facts.DataLoss is not null || (!facts.HasQuorum && facts.OwnHosts.Any());
+        return mayNeedRestore
+            ? await FactLimits.OrAsync(Task.Run(() => WithSafetySnapshot(facts, limit.Token), limit.Token), _ => facts)
+            : facts;
+
+        EtcdClusterClient NewClient(EtcdRoute via)
+        {
+            HealthProbe probe = new(
+                new EtcdHealthClient(), via == EtcdRoute.Direct ? null : ssh.Connector, targets, directFirst: via == EtcdRoute.DirectThenSsh);
+            bool mayLogIn = options.Parts.HasFlag(FactParts.Hosts) || via != EtcdRoute.Direct;
+            return new(probe, mayLogIn ? hosts : null, stagingPath, options.Limits.Member);
+        }
+    }
+
+    // The last snapshot from before a risky change can be newer than every backup. Verifying it takes time, so only a restore needs it.
+    private static ClusterFacts WithSafetySnapshot(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        foreach (string path in new StagingFolder(facts.Staged.Path).Snapshots.WithoutLoss())
+        {
+            SavedSnapshot saved = new(SnapshotVerifier.Read(path, cancellationToken));
+            if (saved.Content.Integrity == EtcdSnapshotIntegrity.Verified && facts.OwnerOf(saved) == Ownership.Ours)
+            {
+                bool isBest = facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours)
+                    .All(other => facts.History.RankOf(other.Revision).CompareTo(facts.History.RankOf(saved.Revision)) < 0);
+                return isBest ? facts with { Snapshots = [.. facts.Snapshots, saved] } : facts;
+            }
+        }
+
+        return facts;
     }
 }

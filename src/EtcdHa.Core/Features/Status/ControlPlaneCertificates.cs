@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Spec.Topology;

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
@@ -27,7 +27,7 @@ internal static class KubeadmConfigStatus
             }
             catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
             {
-                return new KubeadmConfigCheck(null, StatusQuery.Describe(e, time));
+                return new KubeadmConfigCheck(null, FactLimits.Describe(e, time));
             }
         }));
         return checks.OfType<KubeadmConfigCheck>().MinBy(check => check.Failure is not null);

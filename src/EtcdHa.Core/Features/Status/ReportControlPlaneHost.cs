@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Features.Status;
 

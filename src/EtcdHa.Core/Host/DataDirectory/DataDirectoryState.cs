@@ -71,6 +71,17 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer => long.TryParse(answer.Value("db-size"), NumberStyles.None, CultureInfo.InvariantCulture, out long size) ? size : null);
     }
 
+    /// <summary>Returns a query for the free bytes on the file system of the data directory. Null means that they are unknown.</summary>
+    public static HostQuery<long?> FreeSpaceQuery(EtcdTopology topology) => new(
+        $$"""
+        near={{PosixShell.Quote(topology.DataDirectory)}}
+        while [ ! -d "$near" ]; do near=${near%/*}; [ -n "$near" ] || near=/; done
+        stat -f -c 'free|%a|%S' -- "$near" || :
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Rows("free", 2).FirstOrDefault() is [var count, var length]
+            && long.TryParse(count, CultureInfo.InvariantCulture, out long blocks)
+            && long.TryParse(length, CultureInfo.InvariantCulture, out long blockSize) ? blocks * blockSize : null);
+
     /// <summary>
     /// Returns a host query that measures how many bytes a joining member has received from the leader so far. The query returns the size
     /// of the member's database or of its temporary snapshot file, whichever is larger. It returns null if neither file exists.

@@ -1,5 +1,4 @@
 using EtcdHa.Async;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -264,7 +263,7 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>Collects the facts for the diagnosis of the cluster. Changes nothing.</summary>
-    public Task<StatusFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
+    public Task<ClusterFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
         => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken);
 
     private ClusterStatusReader Reader(StatusOptions options) => new(connector, targets, options, TimeProvider.System);

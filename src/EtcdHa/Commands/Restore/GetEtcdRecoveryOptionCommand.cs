@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
@@ -55,7 +55,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         StatusOptions options = new() { Snapshots = Snapshots(cluster, cancellationToken), BackupFolder = _folder };
-        StatusFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
+        ClusterFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
         IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts);
         foreach (EtcdRecoveryOption option in found)
         {

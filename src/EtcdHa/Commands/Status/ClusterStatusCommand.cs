@@ -1,6 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Transport.Ssh.Connections;
@@ -78,11 +79,11 @@ public abstract class ClusterStatusCommand : SshCommand
         // open until the pipeline ends. With many clusters, that could be thousands of open connections.
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-        var reader = new ClusterStatusReader(ssh, Targets, StatusOptions.Within(Timeout) with
+        var reader = new ClusterStatusReader(ssh, Targets, new()
         {
+            Limits = FactLimits.Within(Timeout),
             Route = ThroughSsh ? EtcdRoute.Ssh : EtcdRoute.Direct,
-            SkipsHosts = SkipHostCheck,
-            ChecksBackupsAndControlPlane = true,
+            Parts = SkipHostCheck ? FactParts.Status & ~FactParts.OverSsh : FactParts.Status,
             Backups = BackupPath.Length > 0 ? backups : null,
             BackupFolder = _backupFolders.Find(Directory.Exists),
             Snapshots =

@@ -1,5 +1,6 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
@@ -157,7 +158,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         var request = new PlanRequest(cluster.Topology, cluster.Topology.Members, cluster.StagingPath, Settings);
         using EtcdClientCredentials? credentials = Credentials(cluster, out string? problem);
         HealthProbe probe = cluster.Probe();
-        StatusOptions options = new() { Backups = BackupPath.Length > 0 ? _backups : null, ChecksBackupsAndControlPlane = true };
+        StatusOptions options = new() { Backups = BackupPath.Length > 0 ? _backups : null, Parts = FactParts.Status };
         var reporter = new ClusterReporter(cluster.Context, await cluster.ReadFactsAsync(options, cancellationToken));
         ClusterReport report = await reporter.MakeAsync(
             request,

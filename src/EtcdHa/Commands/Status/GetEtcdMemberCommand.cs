@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Commands;
 
@@ -30,7 +31,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        StatusFacts facts = await cluster.ReadFactsAsync(new(), cancellationToken);
+        ClusterFacts facts = await cluster.ReadFactsAsync(new(), cancellationToken);
         cluster.Pipeline.WriteObjects(
             from status in MemberStatuses.Of(facts)
             where Member is null || cluster.Members.Any(member => member.Name == status.Member?.Name)

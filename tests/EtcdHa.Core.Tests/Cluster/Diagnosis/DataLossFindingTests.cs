@@ -1,8 +1,10 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -11,14 +13,14 @@ public sealed class DataLossFindingTests
 {
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
-    private static readonly StatusFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
+    private static readonly ClusterFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
 
     [Theory]
     [InlineData(1)]
     [InlineData(900)]
     public void A_cluster_that_started_empty_is_rolled_back_to_the_backup(long revision)
     {
-        StatusFacts facts = Emptied(Healthy, revision);
+        ClusterFacts facts = Emptied(Healthy, revision);
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -40,7 +42,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void The_one_member_that_kept_its_data_is_the_source_and_is_not_repaired_without_a_question()
     {
-        StatusFacts facts = Emptied(Healthy, 300);
+        ClusterFacts facts = Emptied(Healthy, 300);
         facts = facts with
         {
             UidKeys = new Dictionary<EtcdMember, UidKey>(facts.UidKeys) { [facts.Topology.Members[0]] = new(ModelFacts.Uid, 200) },
@@ -56,7 +58,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_majority_without_the_UID_key_does_not_overrule_a_member_without_a_question()
     {
-        StatusFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Records = [] }), 300) with
+        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Records = [] }), 300) with
         {
             Snapshots = [],
             Comparison = [Healthy.Comparison[0] with { State = EtcdDataState.Inconsistent }, .. Healthy.Comparison.Skip(1)],
@@ -68,10 +70,10 @@ public sealed class DataLossFindingTests
     [Fact]
     public void Without_a_quorum_the_survivor_of_an_empty_bootstrap_comes_after_the_backup_and_needs_an_answer()
     {
-        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
+        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(
-            facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { HasUidKey = false }) }).NextSteps;
+            facts with { Hosts = [.. facts.Hosts.Select(host => host with { HasUidKey = false })] }).NextSteps;
 
         Assert.Equal("/prod/backup.db", steps[0].Parameters["SnapshotPath"]);
         Assert.Equal(("infra0", EtcdActionCondition.DataIsUnwanted), (steps[1].Parameters["FromMember"], steps[1].Condition));
@@ -92,13 +94,11 @@ public sealed class DataLossFindingTests
     public void A_read_only_cluster_below_its_backup_has_lost_data()
     {
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
-        StatusFacts facts = new(
-            Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } },
-            Healthy.Cluster with { Topology = stacked, Hosts = [.. Healthy.Cluster.Hosts.Select(host => host with { Records = [] })] })
+        ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
         {
-            Details = Healthy.Details,
+            Topology = stacked,
+            Hosts = [.. Healthy.Hosts.Select(host => host with { Records = [] })],
             Snapshots = [new(Snapshot("old.db", 721) with { ClusterUid = null }, Backup("old.db", 721))],
-            UidKeys = Healthy.UidKeys,
         };
 
         EtcdFinding finding = ClusterDiagnosis.Of(Emptied(facts, 265)).Single(f => f.Id == EtcdFindingId.ClusterDataLost);
@@ -111,7 +111,7 @@ public sealed class DataLossFindingTests
     public void The_snapshot_of_another_cluster_on_the_same_addresses_is_neither_advised_nor_compared()
     {
         SavedSnapshot other = new(Snapshot("other.db", 900) with { ClusterUid = ModelFacts.OtherUid });
-        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [other] };
+        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [other] };
 
         EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
 
@@ -143,7 +143,7 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_stopped_member_that_has_the_lost_data_is_not_started_and_the_loss_cannot_be_accepted_yet()
     {
-        StatusFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
+        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up with { Pod = Pod.Exited }, Up, Up])), 3);
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
@@ -163,7 +163,7 @@ public sealed class DataLossFindingTests
     {
         string old = Healthy.Topology.ClusterId!;
         ModelHost member = wasRestoredSince ? Up with { Data = Data.Older } : Up;
-        StatusFacts facts = ModelFacts.Of(
+        ClusterFacts facts = ModelFacts.Of(
             new([member, member, member]), host => host with { Records = [new(host.ClusterId!, ModelFacts.OtherUid, 2), new(old, ModelFacts.OtherUid, 2)] });
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
@@ -173,10 +173,10 @@ public sealed class DataLossFindingTests
         Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
     }
 
-    private static StatusFacts Emptied(StatusFacts facts, long revision)
+    private static ClusterFacts Emptied(ClusterFacts facts, long revision)
         => facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
 
-    private static IEnumerable<object> Sources(StatusFacts facts)
+    private static IEnumerable<object> Sources(ClusterFacts facts)
         => ClusterStatus.Of(facts).NextSteps.Select(step => step.Parameters.GetValueOrDefault("SnapshotPath")).OfType<object>();
 
     private static EtcdSnapshot Snapshot(string path, long revision) => ModelFacts.Snapshot(Healthy.Topology, path, revision);

@@ -60,7 +60,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
             List<string> trace = [];
             try
             {
-                StatusFacts facts = ModelFacts.Of(state);
+                ClusterFacts facts = ModelFacts.Of(state);
                 CheckGuard(state, facts);
                 foreach (bool hostsReturn in state.Hosts.All(h => h.IsReachable) ? [true] : (bool[])[true, false])
                 {
@@ -82,7 +82,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
     }
 
     // Follows the advice until the cluster is healthy, and returns the number of commands.
-    private static int Follow(ModelCluster state, StatusFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
+    private static int Follow(ModelCluster state, ClusterFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
     {
         (string, bool) key = (state.ToString(), hostsReturn || state.Hosts.All(h => h.IsReachable));
         if (known.TryGetValue(key, out int commands))
@@ -119,7 +119,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
         throw new XunitException("there is no way out");
     }
 
-    private static void CheckGuard(ModelCluster state, StatusFacts facts)
+    private static void CheckGuard(ModelCluster state, ClusterFacts facts)
     {
         int[] all = [.. state.Indexes], reachable = [.. all.Where(i => state.Hosts[i].IsReachable)];
         foreach (int i in reachable)
@@ -151,7 +151,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
             foreach (ClusterOperation operation in applies ? operations : [])
             {
                 ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])]);
-                Assert.True(SafetyRules.Refusal(facts.Cluster, request) is not null, $"{rule} by {operation}");
+                Assert.True(SafetyRules.Refusal(facts, request) is not null, $"{rule} by {operation}");
             }
         }
     }

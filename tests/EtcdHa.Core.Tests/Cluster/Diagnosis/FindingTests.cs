@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
@@ -6,6 +7,7 @@ using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Transport.Ssh;
 using static EtcdHa.EtcdClusterState;
 using static EtcdHa.EtcdFindingId;
 
@@ -16,7 +18,7 @@ public sealed class FindingTests
 {
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
-    private static readonly StatusFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
+    private static readonly ClusterFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
 
     [Fact]
     public void A_healthy_cluster_is_Ok_and_lists_what_was_not_checked()
@@ -34,17 +36,14 @@ public sealed class FindingTests
     [InlineData(300, Ok)]
     public void The_disk_needs_room_for_the_log_and_a_second_database(long freeMiB, EtcdClusterState expected) => Assert.Equal(
         expected,
-        ClusterStatus.Of(Healthy with
-        {
-            Details = Healthy.Details.ToDictionary(d => d.Key, d => new HostDetails { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 }),
-        }).State);
+        ClusterStatus.Of(WithHosts(Healthy, h => h with { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 })).State);
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(bool isUnreachable)
     {
-        StatusFacts running = WithHealth(
+        ClusterFacts running = WithHealth(
             Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, HasHandshakeTimedOut = true });
         EtcdQuorum silent = running.Quorum with
         {
@@ -52,10 +51,9 @@ public sealed class FindingTests
             Members = [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
         };
 
-        EtcdClusterStatus status = ClusterStatus.Of(new(running.View with { Quorum = silent, Leader = null }, running.Cluster)
-        {
-            Details = Healthy.Details.ToDictionary(d => d.Key, d => d.Value with { IsAwaitingFirstQuorum = !isUnreachable }),
-        });
+        EtcdClusterStatus status = ClusterStatus.Of(
+            WithHosts(running, h => h with { IsAwaitingFirstQuorum = !isUnreachable })
+                .With(running.View with { Quorum = silent, Leader = null }) with { Comparison = [] });
 
         Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
         Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-AllowQuorumLoss")));
@@ -77,7 +75,7 @@ public sealed class FindingTests
     [Fact]
     public void A_host_that_cannot_be_inspected_is_not_Ok_and_the_error_is_quoted()
     {
-        StatusFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
 
         EtcdFinding finding = Problem(facts with { HostErrors = new Dictionary<string, string> { ["infra2"] = "Permission denied (publickey)" } }, Degraded);
 
@@ -113,7 +111,7 @@ public sealed class FindingTests
     [Fact]
     public void D1_Without_a_majority_no_member_is_repaired_because_its_copy_would_decide_which_data_wins()
     {
-        StatusFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] });
 
@@ -123,12 +121,12 @@ public sealed class FindingTests
     [Fact]
     public void Data_of_another_cluster_ID_is_not_replaced_without_a_question_if_its_age_is_unknown()
     {
-        StatusFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
 
         Assert.Equal(EtcdActionCondition.None, Repair(facts).Condition);
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, Repair(facts with { Comparison = [] }).Condition);
 
-        static EtcdAction Repair(StatusFacts facts) => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
+        static EtcdAction Repair(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
     }
 
     [Fact]
@@ -147,7 +145,7 @@ public sealed class FindingTests
     [Fact]
     public void The_quota_is_that_of_the_running_etcd_and_not_that_of_the_topology()
     {
-        StatusFacts facts = WithLastHost(
+        ClusterFacts facts = WithLastHost(
             WithHealth(Healthy, health => health with { DbSize = 900, DbSizeInUse = 900 }),
             h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", "    - etcd\n    - --quota-backend-bytes=1000\n") });
 
@@ -157,7 +155,7 @@ public sealed class FindingTests
     [Fact]
     public void An_alarm_that_cannot_be_cleared_yet_says_what_must_happen_first()
     {
-        StatusFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
+        ClusterFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
 
         Wording.Mentions(ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description, "Clear-EtcdAlarm -Recover");
     }
@@ -208,7 +206,7 @@ public sealed class FindingTests
     [Fact]
     public void A_held_change_to_an_older_patch_release_is_finished_with_that_release()
     {
-        StatusFacts facts = WithLastHost(Healthy, h => h with
+        ClusterFacts facts = WithLastHost(Healthy, h => h with
         {
             Etcd = WithManifest(h.Etcd, "3.5.16-0", "3.5.9-0"),
             Operations = new Dictionary<OperationKind, string> { [OperationKind.Upgrade] = "Update-EtcdCluster -EtcdVersion 3.5.9" },
@@ -224,7 +222,7 @@ public sealed class FindingTests
     [InlineData("Remove-EtcdMember -Member infra2; Remove-Item ~ -Recurse", null)]
     public void A_recorded_command_is_recommended_only_if_it_is_valid_and_fits_the_member_list(string recorded, string? arguments)
     {
-        StatusFacts facts = WithLastHost(
+        ClusterFacts facts = WithLastHost(
             ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }])),
             h => h with { Operations = new Dictionary<OperationKind, string> { [OperationKind.MemberChange] = recorded } });
 
@@ -269,12 +267,12 @@ public sealed class FindingTests
     {
         EtcdBackupScheduleSettings plain = new() { Copy = new() { Command = "rclone copy \"$BACKUP_DIR\" offsite:etcd" } };
         EtcdBackupScheduleSettings encrypted = plain with { Copy = plain.Copy! with { EncryptionCertificate = "certificate" } };
-        StatusFacts facts = WithHosts(Healthy, h => h with { AppliedSettings = new(HasCaKey: true, encrypted) });
+        ClusterFacts facts = WithHosts(Healthy, h => h with { AppliedSettings = new(HasCaKey: true, encrypted) });
         EtcdTopology stale = facts.Topology with { BackupSchedule = plain };
-        facts = new(facts.View, facts.Cluster with { Topology = stale, Staged = facts.Cluster.Staged with { Topology = stale } })
+        facts = facts with
         {
-            Details = facts.Details,
-            Comparison = facts.Comparison,
+            Topology = stale,
+            Staged = facts.Staged with { Topology = stale },
             Schedule = new() { Topology = stale, Time = ModelFacts.Now, Hosts = [new(stale.Members[1], EtcdBackupScheduleState.Missing, "no timer")] },
         };
 
@@ -293,9 +291,9 @@ public sealed class FindingTests
     public void Members_that_panic_on_their_data_are_restored_from_a_backup(string log, bool isDamaged)
     {
         ModelHost exited = Up with { Pod = Pod.Exited };
-        StatusFacts facts = ModelFacts.Of(new([exited, exited, exited]));
+        ClusterFacts facts = ModelFacts.Of(new([exited, exited, exited]));
 
-        EtcdAction first = ClusterStatus.Of(facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { Log = log }) }).NextSteps[0];
+        EtcdAction first = ClusterStatus.Of(WithHosts(facts, h => h with { Log = log })).NextSteps[0];
 
         Assert.Equal(isDamaged ? "Restore-EtcdCluster" : "Start-EtcdMember", first.Cmdlet);
         Assert.Equal(isDamaged ? facts.Snapshots[0].Content.Path : null, first.Parameters.GetValueOrDefault("SnapshotPath"));
@@ -306,7 +304,7 @@ public sealed class FindingTests
     public void A_service_with_an_expired_certificate_and_its_data_elsewhere_is_not_called_uninstalled()
     {
         DateTimeOffset issued = ModelFacts.Now.AddDays(-2);
-        StatusFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
+        ClusterFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
         {
             Etcd = h.Etcd with { Manifest = null, DataIds = null, Own = [h.Etcd.Own[0] with { HoldsData = false, HoldsOtherData = true }] },
             Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates)
@@ -337,7 +335,7 @@ public sealed class FindingTests
     public void Members_that_were_each_restored_by_hand_are_separate_clusters_and_are_rolled_back(bool haveSameIds)
     {
         // The members respond with another cluster ID than the topology's.
-        StatusFacts facts = ModelFacts.Of(
+        ClusterFacts facts = ModelFacts.Of(
             new([Up, Up, Up], Workstation: Workstation.OldClusterId),
             h => h with { Etcd = h.Etcd with { DataIds = haveSameIds ? h.Etcd.DataIds!.Value with { MemberId = 1 } : new(h.Etcd.DataIds!.Value.MemberId, h.Etcd.DataIds.Value.MemberId) } });
 
@@ -361,7 +359,7 @@ public sealed class FindingTests
     [Fact]
     public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
     {
-        StatusFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
+        ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
         facts = WithHosts(facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Content.Sha256} for id by image" } });
 
         Assert.Equal("infra0", ClusterStatus.Of(facts).NextSteps[0].Parameters.GetValueOrDefault("FromMember"));
@@ -377,42 +375,37 @@ public sealed class FindingTests
         Assert.Contains(status.Notes, note => note.EndsWith("-DisableBootstrap", StringComparison.Ordinal));
     }
 
-    private static EtcdFinding Problem(StatusFacts facts, EtcdClusterState expected)
+    private static EtcdFinding Problem(ClusterFacts facts, EtcdClusterState expected)
     {
         EtcdClusterStatus status = ClusterStatus.Of(facts);
         Assert.Equal(expected, status.State);
         return Assert.Single(status.Findings, f => f.IsProblem);
     }
 
-    private static StatusFacts Compared(params EtcdDataState[] states) => Healthy with
+    private static ClusterFacts Compared(params EtcdDataState[] states) => Healthy with
     {
         Comparison = [.. Healthy.Comparison.Zip(states, (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
     };
 
-    private static StatusFacts WithHealth(StatusFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
-        => new(facts.View with { Quorum = facts.Quorum with { Members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })] } }, facts.Cluster)
-        {
-            Details = facts.Details,
-            Comparison = facts.Comparison,
-        };
+    private static ClusterFacts WithHealth(ClusterFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
+    {
+        EtcdQuorumMember[] members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })];
+        ClusterFacts changed = facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } });
+        return changed with { IsThroughSsh = false, UidKeys = new Dictionary<EtcdMember, UidKey>(), Snapshots = [] };
+    }
 
-    private static StatusFacts WithLastHost(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
-        => WithHosts(facts, host => host == facts.Cluster.Hosts[^1] ? change(host) : host);
+    private static ClusterFacts WithLastHost(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+        => WithHosts(facts, host => host == facts.Hosts[^1] ? change(host) : host);
 
-    private static StatusFacts WithHosts(StatusFacts facts, Func<InspectedHost, InspectedHost> change)
-        => new(facts.View, facts.Cluster with { Hosts = [.. facts.Cluster.Hosts.Select(change)] })
-        {
-            Details = facts.Details,
-            Comparison = facts.Comparison,
-            UidKeys = facts.UidKeys,
-            Snapshots = facts.Snapshots,
-        };
+    private static ClusterFacts WithHosts(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+        => (facts with { Hosts = [.. facts.Hosts.Select(change)], IsThroughSsh = false }).With(facts.View);
 
     // etcd runs on all hosts, but no member responds.
-    private static StatusFacts WithoutClusterId(EtcdManager manager, Func<InspectedHost, InspectedHost> change)
+    private static ClusterFacts WithoutClusterId(EtcdManager manager, Func<InspectedHost, InspectedHost> change)
     {
         EtcdTopology topology = Healthy.Topology with { ClusterId = null, ManagedBy = manager };
-        return new(StatusQuery.NotQueried(topology, "no answer"), Healthy.Cluster with { Topology = topology, Hosts = [.. Healthy.Cluster.Hosts.Select(change)] });
+        return new ClusterFacts(topology, Healthy.Staged, [.. Healthy.Hosts.Select(change)], Healthy.Now)
+            .With(ClusterView.NotQueried(topology, "no answer"));
     }
 
     private static HostEtcd WithManifest(HostEtcd host, string old, string replacement)

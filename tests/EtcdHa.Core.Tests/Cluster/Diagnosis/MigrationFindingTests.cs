@@ -1,6 +1,7 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -61,10 +62,10 @@ public sealed class MigrationFindingTests
     [Fact]
     public void The_unlock_command_includes_the_new_hosts()
     {
-        StatusFacts facts = Stacked(Move, Up, Up, Up);
+        ClusterFacts facts = Stacked(Move, Up, Up, Up);
         var holder = (EtcdRunJournal)System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof(EtcdRunJournal));
 
-        EtcdClusterStatus status = ClusterStatus.Of(facts with { Details = facts.Details.ToDictionary(d => d.Key, d => d.Value with { LockHolder = holder }) });
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Select(h => h with { LockHolder = holder })] });
 
         Assert.EndsWith("-NewMember 'new0=10.0.1.1', 'new1=10.0.1.2'", status.NextSteps.Single(s => s.Cmdlet == "Unlock-EtcdHost").Command, StringComparison.Ordinal);
     }
@@ -84,17 +85,15 @@ public sealed class MigrationFindingTests
             line => line.StartsWith("  new0    10.0.1.1  healthy", StringComparison.Ordinal));
     }
 
-    private static StatusFacts Stacked(string? record, params ModelHost[] hosts)
+    private static ClusterFacts Stacked(string? record, params ModelHost[] hosts)
     {
-        StatusFacts facts = ModelFacts.Of(new(hosts));
+        ClusterFacts facts = ModelFacts.Of(new(hosts));
         EtcdTopology topology = facts.Topology with { ManagedBy = EtcdManager.Kubeadm };
         Dictionary<OperationKind, string> records = record is null ? [] : new() { [OperationKind.Migration] = record };
-        return new(
-            facts.View with { Quorum = facts.Quorum with { Topology = topology } },
-            facts.Cluster with { Topology = topology, Hosts = [.. facts.Cluster.Hosts.Select(h => h with { Operations = records })] })
+        return facts.With(facts.View with { Quorum = facts.Quorum with { Topology = topology } }) with
         {
-            Details = facts.Details,
-            Comparison = facts.Comparison,
+            Topology = topology,
+            Hosts = [.. facts.Hosts.Select(h => h with { Operations = records })],
         };
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
@@ -9,6 +8,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -35,7 +35,7 @@ internal static class ModelFacts
 
     /// <param name="model">The true state.</param>
     /// <param name="change">Changes each host in a way that the model cannot express.</param>
-    public static StatusFacts Of(ModelCluster model, Func<InspectedHost, InspectedHost>? change = null)
+    public static ClusterFacts Of(ModelCluster model, Func<InspectedHost, InspectedHost>? change = null)
     {
         EtcdTopology topology = TopologyOf(model.Hosts.Length, model.Expected);
         int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
@@ -48,15 +48,15 @@ internal static class ModelFacts
             Leaves = model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves,
         };
         ClusterView view = ViewOf(model, topology);
-        return new(view, new(topology, staged, [.. reachable.Select(i => HostOf(model, i)).Select(change ?? (host => host))], Now))
+        IEnumerable<InspectedHost> hosts = reachable.Select(i => HostOf(model, i) with
+        {
+            FreeBytes = 10L << 30,
+            Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
+            Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
+        });
+        return new ClusterFacts(topology, staged, [.. hosts.Select(change ?? (host => host))], Now).With(view) with
         {
             IsThroughSsh = true,
-            Details = reachable.ToDictionary(i => Members[i].Name, i => new HostDetails
-            {
-                FreeBytes = 10L << 30,
-                Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
-                Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
-            }),
             Comparison = model.Live != model.Expected ? [] :
             [
                 .. view.Quorum.Members.Where(ClusterView.IsHealthy).Select(m => new EtcdDataComparison

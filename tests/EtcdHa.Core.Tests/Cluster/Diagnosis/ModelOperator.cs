@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
@@ -8,7 +7,7 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// Runs a recommended action on a <see cref="ModelCluster"/>. The test fails if the real guard refuses the command, if the model shows that
 /// the procedure cannot work, or if the action discards the newest data.
 /// </summary>
-internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
+internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 {
     /// <summary>Checks whether the condition of an action is true.</summary>
     public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
@@ -52,7 +51,7 @@ internal sealed class ModelOperator(ModelCluster model, StatusFacts facts)
         {
             MayFinishUpgrade = action?.Parameters.ContainsKey("FinishUpgrade") == true,
         };
-        EtcdHaException? refusal = SafetyRules.Refusal(facts.Cluster, request);
+        EtcdHaException? refusal = SafetyRules.Refusal(facts, request);
         Require(refusal is null, $"the guard refuses the command with {refusal?.Id}");
         Require(2 * model.Hosts.Count(h => h.IsUsable) > model.Hosts.Length, "a majority of the hosts cannot be locked");
     }

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -12,7 +12,7 @@ public sealed class RecoveryOptionsTests
     [Fact]
     public void Fault76_The_newest_data_comes_first_a_survivors_or_a_snapshots()
     {
-        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
+        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
         EtcdSnapshot older = ModelFacts.Snapshot(facts.Topology, "older", 20), newer = ModelFacts.Snapshot(facts.Topology, "newer", 500);
         EtcdSnapshot foreign = newer with { Path = "foreign", Revision = 900, ClusterUid = ModelFacts.OtherUid };
 
@@ -26,9 +26,9 @@ public sealed class RecoveryOptionsTests
     [Fact]
     public void A_survivor_with_an_unreadable_database_comes_last()
     {
-        StatusFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
+        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
 
-        Assert.Equal(["/prod/backup.db", "infra0"], Options(facts with { Details = new Dictionary<string, HostDetails>() }).Take(2).Select(o => o.Source));
+        Assert.Equal(["/prod/backup.db", "infra0"], Options(facts with { Hosts = [.. facts.Hosts.Select(h => h with { Position = null })] }).Take(2).Select(o => o.Source));
     }
 
     [Fact]
@@ -56,5 +56,5 @@ public sealed class RecoveryOptionsTests
             StringComparison.Ordinal);
     }
 
-    private static IReadOnlyList<EtcdRecoveryOption> Options(StatusFacts facts) => RecoveryOptions.Of(facts);
+    private static IReadOnlyList<EtcdRecoveryOption> Options(ClusterFacts facts) => RecoveryOptions.Of(facts);
 }

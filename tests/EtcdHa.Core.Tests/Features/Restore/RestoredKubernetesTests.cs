@@ -1,5 +1,5 @@
 using System.Text.Json;
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.ControlPlane;

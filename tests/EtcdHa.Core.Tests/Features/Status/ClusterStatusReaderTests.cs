@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Cluster.Etcd;
 using EtcdHa.Core.Tests.Engine;
@@ -82,7 +84,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         });
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
-            shared.CreateConnector(_ => connector), Targets, new() { Route = EtcdRoute.Ssh, SkipsHosts = true, MemberTimeout = TimeSpan.FromSeconds(20) }, TimeProvider.System);
+            shared.CreateConnector(_ => connector), Targets,
+            new() { Route = EtcdRoute.Ssh, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) }, TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 
@@ -102,11 +105,13 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         Assert.Contains("--force-new-cluster", status.Reason, StringComparison.Ordinal);
     }
 
+    private static FactParts WithoutHosts => FactParts.Status & ~FactParts.OverSsh;
+
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
 
     private static ClusterStatusReader Reader(TimeSpan timeout) => new(
         new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), Targets,
-        StatusOptions.Within(timeout) with { Route = EtcdRoute.Direct, SkipsHosts = true }, TimeProvider.System);
+        new() { Route = EtcdRoute.Direct, Parts = WithoutHosts, Limits = FactLimits.Within(timeout) }, TimeProvider.System);
 
     private sealed class Host : ISshTransport
     {

@@ -1,6 +1,7 @@
-using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Transport.Ssh;
 using static EtcdHa.EtcdClusterState;
 
 namespace EtcdHa.Core.Tests.Features.Status;
@@ -205,12 +206,12 @@ public sealed class ClusterStatusTests
     private static EtcdClusterStatus Of(EtcdQuorum quorum) => ClusterStatus.Of(Facts(quorum));
 
     // What Get-EtcdCluster -SkipHostCheck observes. The staging folder is the default one.
-    private static StatusFacts Facts(EtcdQuorum quorum) => new(
-        new() { Quorum = quorum, Hosts = new Dictionary<string, HostEtcd>() },
-        new(quorum.Topology, new(Path.GetFullPath("/prod/etcd-staging")) { Ca = new("", Now), HasCaKey = true }, [], Now))
+    private static ClusterFacts Facts(EtcdQuorum quorum)
     {
-        AreHostsSkipped = true,
-    };
+        StagedFacts staged = new(Path.GetFullPath("/prod/etcd-staging")) { Ca = new("", Now), HasCaKey = true };
+        ClusterFacts facts = new(quorum.Topology, staged, [], Now) { Parts = FactParts.Status & ~FactParts.OverSsh };
+        return facts.With(new() { Quorum = quorum, Hosts = new Dictionary<string, HostEtcd>() });
+    }
 
     private static string Summary(Func<EtcdQuorumMember, EtcdQuorumMember> changeLast)
     {

@@ -1,0 +1,153 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+// The running cluster. ClusterFacts.cs has the hosts, and decides which cluster they belong to.
+internal sealed partial record ClusterFacts
+{
+    /// <summary>What etcd reported. See <see cref="With"/>.</summary>
+    public ClusterView View { get => field ?? ClusterView.NotQueried(Topology, "etcd was not queried"); private init; }
+
+    /// <summary>The ID of the cluster that has a quorum at the members' addresses; null if no cluster has.</summary>
+    public string? RespondingClusterId { get; private init; }
+
+    /// <summary>Whether the cluster that responds at the members' addresses has a different ID than the topology.</summary>
+    public bool IsOtherCluster { get; private init; }
+
+    /// <summary>Why etcd could not be queried at all, for example for lack of a client certificate; normally null.</summary>
+    public EtcdHaException? EtcdFailure { get; init; }
+
+    /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Whether etcd was queried through SSH tunnels.</summary>
+    public bool IsThroughSsh { get; init; }
+
+    /// <summary>The error that occurs because the topology and the staging folder disagree; null if they agree.</summary>
+    public EtcdHaException? StagingError { get; init; }
+
+    /// <summary>The comparison of the members' data hashes; empty if the data was not compared.</summary>
+    public IReadOnlyList<EtcdDataComparison> Comparison { get; init; } = [];
+
+    /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
+    public IReadOnlyList<PeerLink> Links { get; init; } = [];
+
+    /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
+    public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];
+
+    /// <summary>The earliest expiry among the CA in the staging folder and the certificates on the peer ports; null if unknown.</summary>
+    public DateTimeOffset? CertificateNotAfter { get; init; }
+
+    public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
+
+    /// <summary>Null if no control plane host was inspected, or if kubeadm manages none that uses the members.</summary>
+    public KubeadmConfigCheck? KubeadmConfig { get; init; }
+
+    /// <summary>The state of the scheduled backups; null if there is no schedule or the hosts were not queried.</summary>
+    public EtcdBackupSchedule? Schedule { get; init; }
+
+    /// <summary>The backups in the folders that the operator named, of any cluster; null if no folder was named.</summary>
+    public IReadOnlyList<EtcdBackup>? Backups { get; init; }
+
+    /// <summary>The first backup folder that the operator named.</summary>
+    public string? BackupFolder { get; init; }
+
+    /// <summary>The undamaged snapshots on the workstation, of any cluster.</summary>
+    public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
+
+    /// <summary>Why a healthy voter is missing from <see cref="UidKeys"/>; null if none is.</summary>
+    public string? UidKeyError { get; init; }
+
+    public bool AreHostsSkipped => !Parts.HasFlag(FactParts.Hosts);
+
+    /// <summary>Whether the topology's cluster has no quorum, and its hosts serve separate clusters instead.</summary>
+    public bool ServesSeparateClusters
+        => RespondingClusterId is not null && RespondingClusterId != ClusterId && SeparateClusters.Count > 0;
+
+    /// <summary>The evidence that the running cluster has lost data; null if there is none.</summary>
+    public DataLoss? DataLoss => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
+
+    /// <summary>Whether a restore must stop members that serve clients.</summary>
+    public bool NeedsRollback => ServesSeparateClusters || DataLoss is not null;
+
+    public EtcdQuorum Quorum => View.Quorum;
+
+    /// <summary>Whether the topology's cluster has a quorum and has returned its member list.</summary>
+    public bool HasQuorum => Quorum is { Serving: > 0, IsMemberListKnown: true };
+
+    /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
+    public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()
+        .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
+
+    /// <summary>Whether every running member waits for its first quorum. False if no member is running.</summary>
+    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
+        && running.All(host => host.IsAwaitingFirstQuorum);
+
+    /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
+    public IEnumerable<InspectedHost> OwnHosts => Hosts.Where(h => RoleOf(h) != HostRole.Foreign);
+
+    /// <summary>The members whose hosts could not be inspected.</summary>
+    public IEnumerable<EtcdMember> Unreachable => Topology.Members.Where(m => !AreHostsSkipped && HostOf(m) is null);
+
+    /// <summary>The unfinished migration; null if there is none. A finished migration has made EtcdHa the topology's manager.</summary>
+    public MigrationRecord? Migration => Topology.ManagedBy == EtcdManager.EtcdHa ? null : OwnHosts
+        .Select(h => MigrationRecord.Parse(h.Operations.GetValueOrDefault(OperationKind.Migration))).FirstOrDefault(r => r is not null);
+
+    /// <summary>
+    /// Whether the cluster is read-only, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
+    /// old hosts, so the cluster may be healthy on hosts that the topology does not list.
+    /// </summary>
+    public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && !OwnHosts.Any(h => h.Etcd.MayRun)
+        && Health.All(h => h.MemberId is null);
+
+    /// <summary>Returns these facts with etcd's answers. The answers of another cluster count as no answer.</summary>
+    public ClusterFacts With(ClusterView view)
+    {
+        EtcdQuorum quorum = view.Quorum;
+        EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
+        string? responding = serving.Length > 0 ? quorum.ClusterId : null;
+        bool isOther = ClusterId is { } own
+            ? responding is not null && responding != own
+            : serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0);
+        bool isOnForeignHosts = serving.All(m => m.Member is not null && IsForeign(m.Member));
+        view = view with
+        {
+            Hosts = Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd),
+            Quorum = isOther ? ClusterView.NotQueried(Topology, $"another cluster responds (cluster ID {responding})").Quorum : quorum,
+        };
+        return this with
+        {
+            View = view,
+            RespondingClusterId = responding,
+            IsOtherCluster = isOther,
+            RunningClusterId = isOnForeignHosts ? null : responding,
+            MemberList = view.MemberList,
+        };
+    }
+
+    /// <summary>Returns the revision in the database of an unhealthy member; null if it is unknown.</summary>
+    public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsHealthy(host.Member)
+        ? new(position.Revision, $"the data of {host.Member}", host.ClusterId) { HasUidKey = host.HasUidKey }
+        : null;
+
+    /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
+    public bool HoldsLostData(EtcdMember member) => DataLoss is { } loss && HostOf(member) is { } host && HasOwnData(host)
+        && RevisionOf(host) is { } copy && (copy.Revision > loss.Revision || (copy.HasUidKey == true && !loss.HasOldData));
+
+    /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
+    public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
+
+    /// <summary>Checks whether etcd panics on the member's data.</summary>
+    public bool IsDamaged(EtcdMember member) => HostOf(member) is { } host && (EtcdLog.ReportsDamage(host.Log)
+        || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host.Stored)));
+
+    public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && RoleOf(host) == HostRole.Foreign;
+
+    /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>
+    public bool CanChange(EtcdMember member) => AreHostsSkipped || (HostOf(member) is not null && !IsForeign(member));
+
+    /// <summary>Checks whether a member is one of the first members, and has never joined a quorum. It has no data to lose.</summary>
+    public bool AwaitsBootstrap(EtcdMember member)
+        => (!IsBootstrapped && RespondingClusterId is null) || View.Find(member) is { HasStarted: true, LacksClientUrl: true };
+}

@@ -1,0 +1,41 @@
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>The parts of the <see cref="ClusterFacts"/> that a caller needs. The staging folder is always read.</summary>
+[Flags]
+internal enum FactParts
+{
+    None = 0,
+
+    /// <summary>etcd's processes, manifest, data and certificates on each host, and the member list of the etcd that runs there.</summary>
+    Hosts = 1 << 0,
+
+    /// <summary>The health of every member, also of those whose hosts are down. Such a member costs a timeout.</summary>
+    Quorum = 1 << 1,
+
+    /// <summary>The hashes of the members' data. Each member reads all of its keys.</summary>
+    Comparison = 1 << 2,
+
+    UidKeys = 1 << 3,
+
+    /// <summary>The free disk space of each host.</summary>
+    DiskSpace = 1 << 4,
+
+    /// <summary>The manifest's certificate files and the lock of each host, and the log and database of each unhealthy member.</summary>
+    Faults = 1 << 5,
+
+    /// <summary>The certificates on the peer ports, the flags of the running members, and the connections between the followers.</summary>
+    Peers = 1 << 6,
+
+    BackupSchedule = 1 << 7,
+
+    /// <summary>The API servers' certificates and the kubeadm-config ConfigMap.</summary>
+    ControlPlane = 1 << 8,
+
+    /// <summary>Everything that a recovery depends on.</summary>
+    Diagnosis = Hosts | Quorum | Comparison | UidKeys | DiskSpace | Faults | Peers,
+
+    Status = Diagnosis | BackupSchedule | ControlPlane,
+
+    /// <summary>The parts that need an SSH login.</summary>
+    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane,
+}

@@ -1,0 +1,32 @@
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>The contents of the staging folder.</summary>
+/// <param name="Path">The absolute path of the folder.</param>
+internal sealed record StagedFacts(string Path)
+{
+    /// <summary>
+    /// The topology that was last applied from this staging folder; null if there is none. It is the only record of a generated
+    /// initial-cluster-token.
+    /// </summary>
+    public EtcdTopology? Topology { get; init; }
+
+    /// <summary>Whether the staging folder contains the files of an unfinished CA rotation.</summary>
+    public bool IsRotatingCa { get; init; }
+
+    public PlacedCertificate? Ca { get; init; }
+
+    public bool HasCaKey { get; init; }
+
+    /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
+    public ClusterRecord? Record { get; init; }
+
+    /// <summary>
+    /// The leaf certificates in the staging folder. The dictionary key is the member name and the certificate name, such as
+    /// <c>etcd/peer</c>.
+    /// </summary>
+    public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
+        = new Dictionary<(string, string), PlacedCertificate>();
+}

@@ -1,0 +1,81 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Engine;
+
+/// <summary>The part of <see cref="ClusterFactsReader"/> that reads one host.</summary>
+internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts, TimeProvider clock)
+{
+    /// <summary>Reads the requested parts in one batch.</summary>
+    public async Task<InspectedHost> InspectAsync(EtcdMember member, FactParts parts, CancellationToken cancellationToken)
+    {
+        HostQuery<InspectedHost> query = InspectedHost.Query(topology, member, parts);
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        if (!parts.HasFlag(FactParts.Faults))
+        {
+            return await session.QueryAsync(query, cancellationToken);
+        }
+
+        HostCertificates files = new(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, member));
+        (IReadOnlyList<EtcdCertificateStatus> certificates, HostAnswer answer) =
+            await files.OfNextStartAsync(session, [query], reply => reply.Of(query).Etcd.NextStart, cancellationToken);
+        return answer.Of(query) with { CertificateFiles = certificates };
+    }
+
+    /// <summary>Adds the log and the revision of an unhealthy member. After a failure or a timeout, returns what it has read.</summary>
+    public async Task<InspectedHost> ExplainAsync(InspectedHost host, CancellationToken cancellationToken)
+    {
+        EtcdMember member = host.Member;
+        var reasons = new UnhealthyReasons(hosts);
+        host = host with { HasExitedWithEditedManifest = HasExitedWithEditedManifest(host) };
+        try
+        {
+            if (host.Etcd.MayRun)
+            {
+                TimeSpan? maxAge = host.Etcd.HasExited ? null : EtcdLog.Recent;
+                host = host with { Log = await reasons.LogAsync(topology, member, cancellationToken, maxAge) };
+            }
+
+            if (host.Etcd is { HasExited: true, Data.Owner: EtcdDataOwner.None })
+            {
+                host = host with { StartFailure = (await reasons.StartAsync(topology, member, cancellationToken))?.Cause };
+            }
+
+            if (host.DatabaseSize is not null)
+            {
+                string path = HostDatabase.PathOf(topology);
+                host = host with { Position = await HostDatabase.PositionAsync(hosts, member, path, cancellationToken) };
+            }
+
+            // The search can read the whole database, so it comes last.
+            if (host.Position is not null)
+            {
+                HostSession session = await hosts.OpenAsync(member, cancellationToken);
+                host = host with { HasUidKey = await session.QueryAsync(HostDatabase.HasUidKeyQuery(topology), cancellationToken) };
+            }
+
+            return host;
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            return host;
+        }
+    }
+
+    private bool HasExitedWithEditedManifest(InspectedHost host)
+    {
+        if (!host.Etcd.HasExited || topology.ManagedBy != EtcdManager.EtcdHa)
+        {
+            return false;
+        }
+
+        EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, host.Member))!;
+        return EtcdPod.Parse(host.Etcd.Manifest) is not { } pod || ManifestDrift.Of(pod, desired).Length > 0;
+    }
+}
