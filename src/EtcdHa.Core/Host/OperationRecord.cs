@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Transport.Shell;
 
@@ -14,60 +17,86 @@ internal enum OperationKind
 }
 
 /// <summary>
-/// Writes a marker file on each host while a multi-step operation is unfinished, so that every workstation can detect an interrupted
-/// operation. The marker file contains the command that finishes the operation. Restores use <see cref="RestoreRecord"/> instead.
+/// An unfinished operation, as each host records it, so that every workstation can detect an interruption. The file holds the operation's
+/// parameters as JSON. <see cref="ToString"/> builds the command that started it. Restores use <see cref="RestoreRecord"/> instead.
 /// </summary>
 /// <remarks>
 /// A marker file can be out of date, because it stays on a host that is unreachable when the operation finishes. EtcdHa therefore trusts a
 /// marker file only if the cluster's state also shows that the operation is unfinished.
 /// </remarks>
-internal static class OperationRecord
+internal partial record OperationRecord([property: JsonIgnore] OperationKind Kind)
 {
     public const string Folder = "/var/lib/etcdha/unfinished";
 
-    /// <summary>
-    /// A query that lists the operations that are marked as unfinished on a host. For each operation, the result has the command that the
-    /// user must run to finish it.
-    /// </summary>
-    public static HostQuery<IReadOnlyDictionary<OperationKind, string>> Query { get; } = new(
+    public static HostQuery<IReadOnlyList<OperationRecord>> Query { get; } = new(
         $$"""
         for kind in {{string.Join(' ', Enum.GetNames<OperationKind>())}}; do
             if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 2000 "{{Folder}}/$kind" | head -n 1)"; fi
         done
         """.ReplaceLineEndings("\n"),
-        answer => answer.Rows("unfinished", 2)
-            .ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => TerminalText.Sanitize(row[1])));
+        answer => [.. answer.Rows("unfinished", 2).Select(row => Parse(Enum.Parse<OperationKind>(row[0]), row[1]))]);
 
-    /// <summary>
-    /// Returns the command lines that the user must run to finish an interrupted operation, such as an upgrade. The operation saved these
-    /// command lines in marker files on the members' hosts. Unreachable hosts are skipped.
-    /// </summary>
-    public static async Task<IReadOnlyList<string>> FindAsync(
-        ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
+    /// <summary>Whether the values may be put into a command for the operator. Text from a host must never become code.</summary>
+    protected virtual bool IsValid => true;
+
+    /// <summary>Parses the text of <see cref="ToJson"/>. An invalid record still counts as unfinished, but has no parameters.</summary>
+    public static OperationRecord Parse(OperationKind kind, string json)
     {
-        IReadOnlyDictionary<OperationKind, string>?[] found =
-            await Task.WhenAll(members.Select(member => hosts.TryQueryAsync(member, Query, TimeSpan.FromSeconds(10), cancellationToken)));
-        return [.. found.Select(records => records?.GetValueOrDefault(kind)).OfType<string>()];
+        try
+        {
+            OperationRecord? record = kind switch
+            {
+                OperationKind.Upgrade => JsonSerializer.Deserialize<UpgradeRecord>(json),
+                OperationKind.CaRotation => JsonSerializer.Deserialize<RotationRecord>(json),
+                OperationKind.MemberChange => JsonSerializer.Deserialize<MemberChangeRecord>(json),
+                OperationKind.Migration => JsonSerializer.Deserialize<MigrationRecord>(json),
+                _ => null,
+            };
+            return record is { IsValid: true } ? record : new(kind);
+        }
+        catch (JsonException)
+        {
+            return new(kind);
+        }
     }
 
-    /// <summary>
-    /// Writes a file that marks an operation as unfinished on every connected host. The caller must hold the hosts' locks.
-    /// </summary>
-    public static Task BeginAsync(ClusterHosts hosts, OperationKind kind, string finishCommand, CancellationToken cancellationToken)
-        => hosts.ChangeConnectedAsync(
-            "record the start of the operation",
-            $"""
-            mkdir -p {Folder}
-            printf '%s\n' {PosixShell.Quote(finishCommand)} > {Folder}/.new
-            sync {Folder}/.new
-            mv -f {Folder}/.new {Folder}/{kind}
+    /// <summary>Returns the records on the members' hosts. Unreachable hosts are skipped.</summary>
+    public static async Task<IReadOnlyList<OperationRecord>> FindAsync(
+        ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<OperationRecord>?[] found =
+            await Task.WhenAll(members.Select(member => hosts.TryQueryAsync(member, Query, TimeSpan.FromSeconds(10), cancellationToken)));
+        return [.. found.SelectMany(records => records ?? []).Where(record => record.Kind == kind)];
+    }
 
-            """.ReplaceLineEndings("\n"),
-            cancellationToken);
-
-    /// <summary>
-    /// Removes the file that marks an operation as unfinished from every connected host. The caller must hold the hosts' locks.
-    /// </summary>
+    /// <summary>Removes a record from every connected host. The caller must hold the hosts' locks.</summary>
     public static Task EndAsync(ClusterHosts hosts, OperationKind kind, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync("record the end of the operation", $"rm -f {Folder}/{kind}\n", cancellationToken);
+
+    /// <summary>Writes the record on every connected host. The caller must hold the hosts' locks.</summary>
+    public Task BeginAsync(ClusterHosts hosts, CancellationToken cancellationToken) => hosts.ChangeConnectedAsync(
+        "record the start of the operation",
+        $"""
+        mkdir -p {Folder}
+        printf '%s\n' {PosixShell.Quote(ToJson())} > {Folder}/.new
+        sync {Folder}/.new
+        mv -f {Folder}/.new {Folder}/{Kind}
+
+        """.ReplaceLineEndings("\n"),
+        cancellationToken);
+
+    /// <summary>Returns one line. It has no '|', which separates the fields of a host's answer.</summary>
+    public string ToJson() => JsonSerializer.Serialize(this, GetType()).Replace("|", @"\u007c", StringComparison.Ordinal);
+
+    public override string ToString() => "the command that started it";
+
+    protected static bool IsName(string? text) => NameText().IsMatch(text ?? "");
+
+    protected static bool IsAddress(string text) => AddressText().IsMatch(text);
+
+    [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9_.-]*\z")]
+    private static partial Regex NameText();
+
+    [GeneratedRegex(@"\A[0-9a-fA-F.:]+\z")]
+    private static partial Regex AddressText();
 }

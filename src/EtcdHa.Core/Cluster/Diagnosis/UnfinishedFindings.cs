@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
@@ -7,11 +6,8 @@ using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>
-/// Detects unfinished operations, and finds the commands that finish them. A command that is recorded on a host (see
-/// <see cref="OperationRecord"/>) is parsed and rebuilt, so that no text from a host is offered to the operator as code to run.
-/// </summary>
-internal static partial class UnfinishedFindings
+/// <summary>Detects unfinished operations, and finds the commands that finish them.</summary>
+internal static class UnfinishedFindings
 {
     public static IEnumerable<EtcdFinding> OfRestore(Advice advice)
     {
@@ -51,9 +47,9 @@ internal static partial class UnfinishedFindings
         // A record can be left over from a change that never began, or on a host that missed the end of the change. It counts only if the
         // member list shows an unfinished change that the recorded command would finish.
         bool isChanging = cluster.MemberList?.Any(entry => entry.IsLearner) == true || FreshnessRule.MemberDifferences(cluster).Any();
-        return from recorded in cluster.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.MemberChange)).Distinct()
-               where isChanging && recorded is not null
-               let finish = FinishMemberChange(advice, MemberChangeCommand().Match(recorded))
+        return from recorded in cluster.Members.SelectMany(h => h.Operations).OfType<MemberChangeRecord>().Distinct()
+               where isChanging
+               let finish = FinishMemberChange(advice, recorded)
                where finish is not null && advice.IsAllowed(finish)
                select advice.Finding(
                    MemberChangeUnfinished, Warning, null, $"a membership change is unfinished: {recorded}",
@@ -96,18 +92,23 @@ internal static partial class UnfinishedFindings
     {
         ClusterFacts facts = advice.Facts;
         Version[] versions = [.. facts.Health.Select(h => EtcdImage.VersionOf(h.Version ?? "")).OfType<Version>().Distinct().Order()];
-        string?[] records = [.. facts.Members.Select(h => h.Operations.GetValueOrDefault(OperationKind.Upgrade))];
+        OperationRecord?[] records = [.. facts.Members.Select(h => h.Recorded(OperationKind.Upgrade))];
         bool isRecordedEverywhere = records.Length == facts.Topology.Members.Count && !records.Contains(null);
         if (!UnfinishedRule.IsUpgrading(facts) && !isRecordedEverywhere && versions.DistinctBy(v => v.Minor).Count() < 2)
         {
             yield break;
         }
 
-        Match recorded = UpgradeCommand().Match(records.FirstOrDefault(record => record is not null) ?? "");
-        bool isDowngrade = recorded.Success ? recorded.Groups["down"].Success : facts.Health.Any(h => h.DowngradeTarget is not null);
-        string target = recorded.Success ? recorded.Groups["version"].Value : $"{(isDowngrade ? versions.Min() : versions.Max())}";
+        UpgradeRecord? recorded = records.OfType<UpgradeRecord>().FirstOrDefault();
+        bool isDowngrade = recorded?.IsDowngrade ?? facts.Health.Any(h => h.DowngradeTarget is not null);
+        string target = recorded?.Version ?? $"{(isDowngrade ? versions.Min() : versions.Max())}";
         Proposal update = Rolling(advice, $"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade);
         Proposal finish = update.With("EtcdVersion", target);
+        if (recorded?.KubernetesVersion is { } kubernetes)
+        {
+            finish = finish.With("KubernetesVersion", kubernetes);
+        }
+
         yield return advice.Finding(
             UpgradeUnfinished, Warning, null,
             "an upgrade is unfinished"
@@ -144,30 +145,26 @@ internal static partial class UnfinishedFindings
     private static Proposal Rolling(Advice advice, string description, string cmdlet, ClusterOperation operation)
         => Proposals.Require(advice.Commands.OnHealthyCluster(description, cmdlet, operation), !advice.Facts.View.Alarms.Any());
 
-    private static Proposal? FinishMemberChange(Advice advice, Match command)
+    private static Proposal? FinishMemberChange(Advice advice, MemberChangeRecord change)
     {
-        (string name, string address) = (command.Groups["name"].Value, command.Groups["address"].Value);
-        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
-        EtcdMember? member = facts.Topology.Members.FirstOrDefault(m => m.Name == name);
-        EtcdQuorumMember? listed = member is null ? null : MemberListRule.Find(facts.Quorum, member);
-        return command.Groups["verb"].Value switch
+        ClusterFacts facts = advice.Facts;
+        Proposals commands = advice.Commands;
+        if (facts.Topology.Members.FirstOrDefault(m => m.Name == change.Member) is not { } member)
         {
-            "Add" when member is null && MemberListRule.Find(facts.Quorum, new(name, address)) is not null
-                => commands.Add(new(name, address)),
-            _ when member is null => null,
-            "Remove" when listed is null => commands.Remove(member),
-            "Repair" when listed is not { IsLearner: false } => commands.Repair(member, address.Length > 0 ? address : null),
-            "Set" when address.Length > 0 => listed is null ? commands.Change(member, member with { Address = address }) : null,
-            "Set" when listed?.Name == command.Groups["new"].Value => commands.Change(member, member with { Name = listed.Name }),
+            EtcdMember? added = change.Action == MemberAction.Add ? new(change.Member, change.Address!) : null;
+            return added is not null && MemberListRule.Find(facts.Quorum, added) is not null ? commands.Add(added) : null;
+        }
+
+        EtcdQuorumMember? listed = MemberListRule.Find(facts.Quorum, member);
+        return change switch
+        {
+            { Action: MemberAction.Remove } when listed is null => commands.Remove(member),
+            { Action: MemberAction.Repair } when listed is not { IsLearner: false } => commands.Repair(member, change.Address),
+            { Action: MemberAction.Set, Address: { } address } when listed is null
+                => commands.Change(member, member with { Address = address }),
+            { Action: MemberAction.Set, NewName: { } name } when listed?.Name == name
+                => commands.Change(member, member with { Name = name }),
             _ => null,
         };
     }
-
-    [GeneratedRegex(@"^(?:(?<verb>Add)-EtcdMember '(?<name>[\w.-]+)=(?<address>[0-9a-fA-F.:]+)'"
-        + @"|(?<verb>Remove|Repair|Set)-EtcdMember -Member (?<name>[\w.-]+)"
-        + @"(?: -Address (?<address>[0-9a-fA-F.:]+)| -NewName (?<new>[\w.-]+))?)$")]
-    private static partial Regex MemberChangeCommand();
-
-    [GeneratedRegex(@"^Update-EtcdCluster -EtcdVersion (?<version>\d+\.\d+\.\d+)(?<down> -Downgrade)?$")]
-    private static partial Regex UpgradeCommand();
 }

@@ -91,8 +91,8 @@ internal sealed partial record ClusterFacts
     public IEnumerable<EtcdMember> Unreachable => Topology.Members.Where(m => !AreHostsSkipped && HostOf(m) is null);
 
     /// <summary>The unfinished migration; null if there is none. A finished migration has made EtcdHa the topology's manager.</summary>
-    public MigrationRecord? Migration => Topology.ManagedBy == EtcdManager.EtcdHa ? null : OwnHosts
-        .Select(h => MigrationRecord.Parse(h.Operations.GetValueOrDefault(OperationKind.Migration))).FirstOrDefault(r => r is not null);
+    public MigrationRecord? Migration => Topology.ManagedBy == EtcdManager.EtcdHa ? null
+        : OwnHosts.SelectMany(h => h.Operations).OfType<MigrationRecord>().FirstOrDefault();
 
     /// <summary>
     /// Whether the cluster is read-only, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the

@@ -13,10 +13,10 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>One host in the <see cref="ClusterFacts"/>. A part that was not requested is null or empty.</summary>
 /// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
 /// <c>etcd/server</c>.</param>
-/// <param name="Operations">The unfinished operations that are recorded on the host, each with the command that finishes it.</param>
+/// <param name="Operations">The unfinished operations that are recorded on the host.</param>
 internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
-    IReadOnlyDictionary<OperationKind, string> Operations)
+    IReadOnlyList<OperationRecord> Operations)
 {
     public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
 
@@ -98,6 +98,8 @@ internal sealed partial record InspectedHost(
     /// otherwise it is null.
     /// </summary>
     public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
+
+    public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
     public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {

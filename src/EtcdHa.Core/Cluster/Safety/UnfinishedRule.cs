@@ -145,7 +145,7 @@ internal static class UnfinishedRule
     }
 
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
-        => facts.Members.Select(h => h.Operations.GetValueOrDefault(kind)).FirstOrDefault(command => command is not null);
+        => facts.Members.Select(h => h.Recorded(kind)?.ToString()).FirstOrDefault(command => command is not null);
 
     private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)
         => new(EtcdError.OperationUnfinished, facts.Topology, operation, finish, undo) { Subject = facts.Topology };

@@ -176,10 +176,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    public Task RecordAsync(CancellationToken cancellationToken) => OperationRecord.BeginAsync(
-        context.Hosts, OperationKind.CaRotation,
-        $"Update-EtcdCertificateAuthority, with the staging folder {context.StagingPath} of {context.Run.Identity.Owner}",
-        cancellationToken);
+    public Task RecordAsync(CancellationToken cancellationToken)
+        => new RotationRecord(context.StagingPath, context.Run.Identity.Owner).BeginAsync(context.Hosts, cancellationToken);
 
     public Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
         => _rotation.CurrentPhase is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)

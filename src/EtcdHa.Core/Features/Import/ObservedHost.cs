@@ -135,7 +135,7 @@ internal sealed record ObservedHost(
 
         // A migration points the API server at the new members, but the old member beside it is still stacked.
         bool isOldMember = answer.Value("etcd-servers") is not null
-            && MigrationRecord.Parse(answer.Of(OperationRecord.Query).GetValueOrDefault(OperationKind.Migration)) is { } migration
+            && answer.Of(OperationRecord.Query).OfType<MigrationRecord>().FirstOrDefault() is { } migration
             && migration.NewMembers.All(member => new EtcdMember(member).Name != settings["name"]);
         evidence ??= isOldMember ? "its migration is unfinished" : null;
         return new(

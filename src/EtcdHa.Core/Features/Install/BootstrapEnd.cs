@@ -9,10 +9,10 @@ namespace EtcdHa.Core.Features.Install;
 internal static class BootstrapEnd
 {
     public static bool IsUnfinished(ClusterContext context)
-        => context.Guard?.Facts.Members.Any(host => host.Operations.ContainsKey(OperationKind.Installation)) == true;
+        => context.Guard?.Facts.Members.Any(host => host.Recorded(OperationKind.Installation) is not null) == true;
 
     public static Task BeginAsync(ClusterContext context, CancellationToken cancellationToken)
-        => OperationRecord.BeginAsync(context.Hosts, OperationKind.Installation, "Install-EtcdCluster", cancellationToken);
+        => new OperationRecord(OperationKind.Installation).BeginAsync(context.Hosts, cancellationToken);
 
     /// <param name="context">The cluster, with its recorded ID.</param>
     /// <param name="isJustStarted">Whether this command started the cluster. Nothing depends on such a cluster yet.</param>

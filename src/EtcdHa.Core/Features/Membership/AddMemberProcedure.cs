@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 
@@ -29,7 +30,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
                 + "empty cluster. To prevent that, run Install-EtcdCluster -DisableBootstrap once the cluster has three members.";
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
-            RecordChange(FinishCommand(member)) with
+            RecordChange(RecordOf(member)) with
             {
                 Preconditions =
                 [
@@ -77,9 +78,9 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), list.Cluster.Members.Count)
         {
             IsResumed = list.Find(added) is { HasStarted: true }
-                || (isListed && await joining.IsRecordedAsync(FinishCommand(added), cancellationToken)),
+                || (isListed && await joining.IsRecordedAsync(RecordOf(added), cancellationToken)),
         };
     }
 
-    private static string FinishCommand(EtcdMember member) => $"Add-EtcdMember '{member.Name}={member.Address}'";
+    private static MemberChangeRecord RecordOf(EtcdMember member) => new(MemberAction.Add, member.Name, member.Address);
 }

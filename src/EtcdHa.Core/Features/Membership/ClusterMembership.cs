@@ -128,13 +128,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
-    /// <summary>
-    /// Checks whether the member's host has a record of an unfinished membership change that <paramref name="finishCommand"/> would finish.
-    /// Such a record remains on the host if a membership change is interrupted.
-    /// </summary>
-    public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
-        => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
-            .Contains(finishCommand);
+    /// <summary>Checks whether the member's host has the record of an interrupted attempt at a change.</summary>
+    public async Task<bool> IsRecordedAsync(MemberChangeRecord record, CancellationToken cancellationToken)
+        => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken)).Contains(record);
 
     /// <summary>Checks whether the member's host has data of this cluster.</summary>
     public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)

@@ -30,12 +30,11 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// Returns the step of a membership change that writes a "change in progress" record to the hosts. Later commands use that record to
     /// detect an interrupted change.
     /// </summary>
-    /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
-    protected Phase RecordChange(string finishCommand)
+    protected Phase RecordChange(MemberChangeRecord record)
         => new("record-change", "Record on the hosts that a membership change is in progress, so that other commands can detect it")
         {
             Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
-            Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
+            Apply = token => record.BeginAsync(Context.Hosts, token),
         };
 
     /// <summary>

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -34,7 +35,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         var restart = new Disruption(EtcdQuorumAction.Restart, old);
         return new($"Change the address of member {member} from {member.Address} to {moved.Member.Address}, restarting etcd once{servers}",
         [
-            RecordChange($"Set-EtcdMember -Member {member} -Address {moved.Member.Address}"),
+            RecordChange(new(MemberAction.Set, member.Name, moved.Member.Address)),
             new Phase("renew-certificates", "Add the member's new IP address to its certificates")
             {
                 Preconditions =

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -28,7 +29,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"
                 + (HasCaKey ? "; after the removal, no member's host has the CA's private key" : ""),
         [
-            RecordChange($"Remove-EtcdMember -Member {member}") with { Preconditions = [leaving.RequireSafeRemovalAsync] },
+            RecordChange(new(MemberAction.Remove, member.Name)) with { Preconditions = [leaving.RequireSafeRemovalAsync] },
             new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it from the cluster")
             {
                 Preconditions = [leaving.RequireQuorumWithoutAsync],

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -10,7 +11,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
     protected override ProcedurePlan Plan(ClusterMembership state) => new(
         $"Rename member {member} to {state.Member}. The member gets new certificates and restarts once",
         [
-            RecordChange($"Set-EtcdMember -Member {member} -NewName {state.Member}") with
+            RecordChange(new(MemberAction.Set, member.Name, NewName: state.Member.Name)) with
             {
                 Preconditions =
                     [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumAction.Restart, [member], token)],

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -76,7 +77,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             // Save a snapshot before the repair. Until the repaired member is a voter again, one more failure may cause a quorum loss.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
-            RecordChange(FinishCommand(joining.Member)) with
+            RecordChange(RecordOf(joining.Member)) with
             {
                 Preconditions = state.IsStarted ? [] :
                 [
@@ -122,7 +123,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         }
 
         ClusterMembership joining = For(desired, repaired);
-        bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
+        bool isRecorded = await joining.IsRecordedAsync(RecordOf(repaired), cancellationToken);
 
         // Refuse to repair a healthy member, unless its data was deleted or differs from the data of the other members. Another exception
         // is a member whose earlier repair was interrupted after it became a voter; the remaining steps of that repair must still run.
@@ -144,8 +145,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         };
     }
 
-    private string FinishCommand(EtcdMember repaired)
-        => $"Repair-EtcdMember -Member {member}{(repaired.Address == member.Address ? "" : $" -Address {repaired.Address}")}";
+    private MemberChangeRecord RecordOf(EtcdMember repaired)
+        => new(MemberAction.Repair, member.Name, repaired.Address == member.Address ? null : repaired.Address);
 
     private string Summary(RepairMemberState state)
     {

@@ -93,7 +93,9 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     }
 
     // The run that finishes a paused migration keeps the record of the run that had -KeepOldMembers.
-    private bool IsCurrent(string? recorded) => recorded == $"{Record}" || recorded == $"{Record with { KeepsOldMembers = true }}";
+    private bool IsCurrent(OperationRecord? found)
+        => found is MigrationRecord recorded && recorded.NewMembers.SequenceEqual(Record.NewMembers)
+            && recorded.HasMoreSettings == Record.HasMoreSettings && (recorded.KeepsOldMembers || !KeepsOldMembers);
 
     private Phase Pause => new("pause", "Stop before the old members are removed")
     {
@@ -201,7 +203,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             Topology, Context.StagingPath, copy => state.ControlPlane.Count == 0 ? copy : copy with { ControlPlane = state.ControlPlane },
             Context.Events.Warning);
         await Task.WhenAll(state.OldHosts.Select(host => host.SaveUnitAsync(cancellationToken)));
-        await OperationRecord.BeginAsync(Context.Hosts, OperationKind.Migration, Record.ToString(), cancellationToken);
+        await Record.BeginAsync(Context.Hosts, cancellationToken);
     }
 
     private async Task UpdateTopologyAsync(MigrationState state, CancellationToken cancellationToken)

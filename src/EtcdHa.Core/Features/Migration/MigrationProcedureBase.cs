@@ -47,7 +47,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         IReadOnlyList<EtcdSshTarget> controlPlane = Context.Topology.WithControlPlaneHosts(old
             .Where(host => host.HasApiServer && !IsKnownClient(host.Member.Address)).Select(host => host.Member.SshTargetOrDefault())
             .Where(target => Context.Topology.FindControlPlaneHost(target) is null)).ControlPlaneHosts();
-        IReadOnlyList<string>[] records = await Task.WhenAll(Topologies.Combined.Members.Select(
+        IReadOnlyList<OperationRecord>[] records = await Task.WhenAll(Topologies.Combined.Members.Select(
             member => OperationRecord.FindAsync(Context.Hosts, [member], OperationKind.Migration, cancellationToken)));
         MigrationState state = new(
             Topologies, cluster, old, controlPlane,

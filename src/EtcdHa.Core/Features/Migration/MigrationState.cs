@@ -6,10 +6,10 @@ namespace EtcdHa.Core.Features.Migration;
 /// <summary>How far a migration has progressed.</summary>
 /// <param name="Cluster">etcd's member list.</param>
 /// <param name="ControlPlane">The control plane hosts to list in the topology.</param>
-/// <param name="Records">The command of the unfinished migration that each host has recorded.</param>
+/// <param name="Records">The unfinished migration that each host has recorded.</param>
 internal sealed record MigrationState(
     MigrationTopologies Topologies, EtcdQuorum Cluster, IReadOnlyList<OldHost> OldHosts, IReadOnlyList<EtcdSshTarget> ControlPlane,
-    IReadOnlyDictionary<EtcdMember, string> Records)
+    IReadOnlyDictionary<EtcdMember, OperationRecord> Records)
 {
     /// <summary>The new members that are not in the cluster, but whose hosts have data from an earlier attempt.</summary>
     public IReadOnlyList<EtcdMember> WithOldData { get; init; } = [];
@@ -28,8 +28,7 @@ internal sealed record MigrationState(
     public EtcdClusterException? Conflict(bool isUndo)
     {
         // A new host can have a record from an earlier migration, if it was unreachable when that migration was undone.
-        MigrationRecord[] records =
-            [.. Topologies.Old.Select(m => MigrationRecord.Parse(Records.GetValueOrDefault(m))).OfType<MigrationRecord>()];
+        MigrationRecord[] records = [.. Topologies.Old.Select(m => Records.GetValueOrDefault(m)).OfType<MigrationRecord>()];
         if (records.Length > 0)
         {
             return records.Any(record => Continues(record, isUndo)) ? null : MigrationErrors.Refused(

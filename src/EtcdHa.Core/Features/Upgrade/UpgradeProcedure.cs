@@ -55,15 +55,14 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
 
         ClusterUpgrade upgrade = state.Upgrade;
-        string finish = $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}"
-            + (request.KubernetesVersion is null ? "" : $" -KubernetesVersion {upgrade.Hops[^1].KubernetesVersion}")
-            + (request.MayDowngrade ? " -Downgrade" : "");
+        string? kubernetes = request.KubernetesVersion is null ? null : upgrade.Hops[^1].KubernetesVersion;
+        UpgradeRecord record = new($"{ClusterUpgrade.VersionOf(upgrade.Last)}", kubernetes, request.MayDowngrade);
         Phase[] change =
         [
             new("record-upgrade", "Record on the hosts that an upgrade is in progress, so that other commands can detect it")
             {
                 Pending = Change.On(Topology.Members, "record the unfinished upgrade"),
-                Apply = token => RecordAsync(upgrade, finish, token),
+                Apply = token => RecordAsync(upgrade, record, token),
             },
             new Phase("cancel-downgrade", "Cancel etcd's downgrade")
             {
@@ -288,12 +287,12 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     private Task CompareDataAsync(ClusterView view, CancellationToken cancellationToken)
         => DataComparison.CheckOfOneVersionAsync(Context.Etcd, view, Context.Events.Warning, cancellationToken);
 
-    private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
+    private Task RecordAsync(ClusterUpgrade upgrade, UpgradeRecord record, CancellationToken cancellationToken)
     {
         // Record in the staging folder whether this version change is a downgrade. Update-EtcdCluster -Undo needs the direction to choose
         // the version to return to, and etcd does not store the direction.
         Context.Staging.IsDowngrading = upgrade.IsDowngradeDirection(Context.Staging.IsDowngrading);
-        return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
+        return record.BeginAsync(Context.Hosts, cancellationToken);
     }
 
     private async Task EndRecordIfOneVersionAsync(CancellationToken cancellationToken)

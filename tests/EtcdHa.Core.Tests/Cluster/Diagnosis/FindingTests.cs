@@ -209,26 +209,40 @@ public sealed class FindingTests
         ClusterFacts facts = WithLastHost(Healthy, h => h with
         {
             Etcd = WithManifest(h.Etcd, "3.5.16-0", "3.5.9-0"),
-            Operations = new Dictionary<OperationKind, string> { [OperationKind.Upgrade] = "Update-EtcdCluster -EtcdVersion 3.5.9" },
+            Operations = [new UpgradeRecord("3.5.9")],
         });
 
         Assert.Equal("3.5.9", Problem(facts, Degraded).Actions[0].Parameters["EtcdVersion"]);
     }
 
     [Theory]
-    [InlineData("Repair-EtcdMember -Member infra2 -Address 10.0.0.9", "-Member infra2 -Address 10.0.0.9")]
-    [InlineData("Remove-EtcdMember -Member infra2", "-Member infra2")]
-    [InlineData("Remove-EtcdMember -Member infra1", null)]
-    [InlineData("Remove-EtcdMember -Member infra2; Remove-Item ~ -Recurse", null)]
-    public void A_recorded_command_is_recommended_only_if_it_is_valid_and_fits_the_member_list(string recorded, string? arguments)
+    [InlineData(nameof(MemberAction.Repair), "infra2", "10.0.0.9", "-Member infra2 -Address 10.0.0.9")]
+    [InlineData(nameof(MemberAction.Remove), "infra2", null, "-Member infra2")]
+    [InlineData(nameof(MemberAction.Remove), "infra1", null, null)]
+    [InlineData(nameof(MemberAction.Remove), "infra2; Remove-Item ~ -Recurse", null, null)]
+    [InlineData(nameof(MemberAction.Repair), "infra2", "10.0.0.9; Remove-Item ~ -Recurse", null)]
+    public void A_recorded_change_is_recommended_only_if_it_is_valid_and_fits_the_member_list(
+        string action, string member, string? address, string? arguments)
     {
+        string recorded = new MemberChangeRecord(Enum.Parse<MemberAction>(action), member, address).ToJson();
         ClusterFacts facts = WithLastHost(
             ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }])),
-            h => h with { Operations = new Dictionary<OperationKind, string> { [OperationKind.MemberChange] = recorded } });
+            h => h with { Operations = [OperationRecord.Parse(OperationKind.MemberChange, recorded)] });
 
         Assert.Equal(
-            arguments is null ? [] : [$"{recorded.Split(' ')[0]} '{facts.Topology.Path}' {arguments}"],
+            arguments is null ? [] : [$"{action}-EtcdMember '{facts.Topology.Path}' {arguments}"],
             ClusterDiagnosis.Of(facts).Where(f => f.Id == MemberChangeUnfinished).Select(f => f.Actions[0].Command));
+    }
+
+    [Fact]
+    public void The_command_that_finishes_a_downgrade_has_all_of_its_recorded_parameters()
+    {
+        string recorded = new UpgradeRecord("3.5.16", "v1.33.13", IsDowngrade: true).ToJson();
+        ClusterFacts facts = WithHosts(Healthy, h => h with { Operations = [OperationRecord.Parse(OperationKind.Upgrade, recorded)] });
+
+        EtcdAction finish = ClusterDiagnosis.Of(facts).Single(f => f.Id == UpgradeUnfinished).Actions[0];
+
+        Assert.EndsWith("-EtcdVersion 3.5.16 -KubernetesVersion v1.33.13 -Downgrade", finish.Command, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -8,8 +8,7 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// <summary>The status of a read-only cluster before, during and after its migration.</summary>
 public sealed class MigrationFindingTests
 {
-    private const string Move = "Move-EtcdCluster -NewMember 'new0=10.0.1.1', 'new1=10.0.1.2'";
-
+    private static readonly MigrationRecord Move = new(["new0=10.0.1.1", "new1=10.0.1.2"]);
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Stopped = new(Role.Voter, Data.Own, Pod.Stopped);
     private static readonly ModelHost Cleared = new(Role.Voter, Data.Empty, Pod.NoManifest);
@@ -21,7 +20,7 @@ public sealed class MigrationFindingTests
     {
         ModelHost old = areCleared ? Cleared : Stopped;
 
-        EtcdClusterStatus status = ClusterStatus.Of(Stacked(Move + " -KeepOldMembers", old, old, old));
+        EtcdClusterStatus status = ClusterStatus.Of(Stacked(Move with { KeepsOldMembers = true }, old, old, old));
 
         Assert.Equal(EtcdClusterState.Unknown, status.State);
         Assert.Equal([EtcdFindingId.MigrationUnfinished], status.Findings.Where(f => f.IsProblem).Select(f => f.Id));
@@ -53,7 +52,7 @@ public sealed class MigrationFindingTests
     [Fact]
     public void The_first_step_keeps_the_old_members_if_the_recorded_command_did()
     {
-        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(Stacked(Move + " -KeepOldMembers", Up, Up, Up)).NextSteps;
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(Stacked(Move with { KeepsOldMembers = true }, Up, Up, Up)).NextSteps;
 
         Assert.Equal([true, false, false], steps.Select(step => step.Parameters.ContainsKey("KeepOldMembers")));
         Assert.Equal([EtcdActionCondition.MaintenanceIsFinished, EtcdActionCondition.ChangeIsUnwanted], steps.Skip(1).Select(step => step.Condition));
@@ -85,11 +84,11 @@ public sealed class MigrationFindingTests
             line => line.StartsWith("  new0    10.0.1.1  healthy", StringComparison.Ordinal));
     }
 
-    private static ClusterFacts Stacked(string? record, params ModelHost[] hosts)
+    private static ClusterFacts Stacked(OperationRecord? record, params ModelHost[] hosts)
     {
         ClusterFacts facts = ModelFacts.Of(new(hosts));
         EtcdTopology topology = facts.Topology with { ManagedBy = EtcdManager.Kubeadm };
-        Dictionary<OperationKind, string> records = record is null ? [] : new() { [OperationKind.Migration] = record };
+        OperationRecord[] records = record is null ? [] : [record];
         return facts.With(facts.View with { Quorum = facts.Quorum with { Topology = topology } }) with
         {
             Topology = topology,

@@ -137,11 +137,11 @@ internal static class ModelFacts
         RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
             ? new(isSwapped ? $"token-{Data.Own}" : "token-next", "another-snapshot for id by image", new(1, 2), isSwapped, HasFile: true, IsReady: false)
             : null;
-        Dictionary<OperationKind, string> records = unfinished switch
+        OperationRecord[] records = unfinished switch
         {
-            Unfinished.UpgradeHoldsFirst or Unfinished.UpgradeHoldsLast => new() { [OperationKind.Upgrade] = "Update-EtcdCluster -EtcdVersion 3.5.16" },
-            Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere => new() { [OperationKind.CaRotation] = "Update-EtcdCertificateAuthority" },
-            Unfinished.Repair => new() { [OperationKind.MemberChange] = $"Repair-EtcdMember -Member infra{size - 1}" },
+            Unfinished.UpgradeHoldsFirst or Unfinished.UpgradeHoldsLast => [new UpgradeRecord("3.5.16")],
+            Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere => [new RotationRecord(StagingPath, "ann@laptop")],
+            Unfinished.Repair => [new MemberChangeRecord(MemberAction.Repair, $"infra{size - 1}")],
             _ => [],
         };
         return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records)

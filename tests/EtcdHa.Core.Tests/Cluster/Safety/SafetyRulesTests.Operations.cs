@@ -347,7 +347,7 @@ public sealed partial class SafetyRulesTests
             UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Unfinished, [Upgrade, AddMember, ChangeMember]);
         AssertRefuses(UnfinishedRule.OfOthers, elsewhere, Unfinished, AllButRoutineAnd(ScheduleBackups));
         AssertAllows(UnfinishedRule.OfOthers, With(facts, both));
-        Assert.Contains("Finish-CaRotation", Text(UnfinishedRule.OfOthers, elsewhere, Install));
+        Assert.Contains("/other-staging of ann@laptop", Text(UnfinishedRule.OfOthers, elsewhere, Install));
     }
 
     [Fact]
@@ -385,7 +385,7 @@ public sealed partial class SafetyRulesTests
         AssertAllows(UnfinishedRule.OfOthers, With(Healthy(), Host(Three with { ImageTag = "3.5.15-0" }, 2)));
         Assert.Contains("-EtcdVersion 3.5.16", Text(UnfinishedRule.OfOthers, held, Install));
         Assert.DoesNotContain("-FinishUpgrade", Text(UnfinishedRule.OfOthers, held, Install));
-        Assert.Contains("Finish-Upgrade", Text(UnfinishedRule.OfOthers, recorded, Install));
+        Assert.Contains("-EtcdVersion 3.5.99", Text(UnfinishedRule.OfOthers, recorded, Install));
     }
 
     [Fact]
@@ -401,7 +401,7 @@ public sealed partial class SafetyRulesTests
         AssertAllows(UnfinishedRule.OfOthers, grown);
         Assert.Matches("Repair-EtcdMember -Member infra2.*Remove-EtcdMember -Member infra2", Text(UnfinishedRule.OfOthers, learner, Install));
         Assert.Matches("Add-EtcdMember.*-MemberId 4", Text(UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Install));
-        Assert.Contains("Finish-MemberChange", Text(UnfinishedRule.OfOthers, With(learner, recording), Install));
+        Assert.Contains("infra9=10.0.0.99", Text(UnfinishedRule.OfOthers, With(learner, recording), Install));
     }
 
     // Each line has two reasons for a refusal, and expects the cause rather than the symptom.
@@ -473,7 +473,15 @@ public sealed partial class SafetyRulesTests
         => host with { Restore = new RestoreRecord("token", "source", new(1, 2), hasStarted, false, false) };
 
     private static InspectedHost Recording(InspectedHost host, OperationKind kind)
-        => host with { Operations = new Dictionary<OperationKind, string> { [kind] = $"Finish-{kind}" } };
+    {
+        OperationRecord record = kind switch
+        {
+            OperationKind.Upgrade => new UpgradeRecord("3.5.99"),
+            OperationKind.CaRotation => new RotationRecord("/other-staging", "ann@laptop"),
+            _ => new MemberChangeRecord(MemberAction.Add, "infra9", "10.0.0.99"),
+        };
+        return host with { Operations = [record] };
+    }
 
     private static PlacedCertificate OtherCa() => new(Make.Authority().Pem, Make.Now);
 

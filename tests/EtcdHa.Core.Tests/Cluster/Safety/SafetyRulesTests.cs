@@ -128,7 +128,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_held_member_of_an_upgrade_is_replaced_only_on_request_even_if_its_host_was_wiped()
     {
-        InspectedHost upgraded = Host(Three, 0) with { Operations = new Dictionary<OperationKind, string> { [OperationKind.Upgrade] = "" } };
+        InspectedHost upgraded = Host(Three, 0) with { Operations = [new(OperationKind.Upgrade)] };
         ClusterFacts facts = WithQuorum(Facts(Three, upgraded, Host(Three, 1), Empty(Three, 2)));
         ClusterFacts held = WithQuorum(Facts(Three, upgraded, Host(Three with { ImageTag = "3.4.23-0" }, 1), Empty(Three, 2)));
 
@@ -268,7 +268,7 @@ public sealed partial class SafetyRulesTests
 
     private static InspectedHost Empty(EtcdTopology topology, int index) => new(
         topology.Members[index], $"host{index}", new([], [], IsKubeletRunning: true, Manifest: null, new(EtcdDataOwner.None, "")),
-        new Dictionary<string, PlacedCertificate>(), Restore: null, new Dictionary<OperationKind, string>());
+        new Dictionary<string, PlacedCertificate>(), Restore: null, []);
 
     private static InspectedHost WithLeaf(InspectedHost host, DateTimeOffset issued, TimeSpan? validity = null) => host with
     {

@@ -163,7 +163,7 @@ public sealed class ClusterImporterTests
     {
         await using TestCluster cluster = await BuiltAsync(1);
         cluster.Host.Write(ApiServer, "    - --etcd-servers=https://10.0.1.1:2379\n");
-        cluster.Host.Write(OperationRecord.Folder + "/Migration", "Move-EtcdCluster -NewMember 'new0=10.0.1.1'\n");
+        cluster.Host.Write(OperationRecord.Folder + "/Migration", new MigrationRecord(["new0=10.0.1.1"]).ToJson() + "\n");
 
         Assert.Equal(EtcdManager.Kubeadm, (await ImportAsync(cluster))?.Topology.ManagedBy);
     }

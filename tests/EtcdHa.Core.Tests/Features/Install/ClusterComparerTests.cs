@@ -193,7 +193,7 @@ public sealed class ClusterComparerTests
         cluster.Topology = cluster.Topology with { ImageTag = "3.7.0-0" };
         Assert.Contains(await RowsAsync(cluster), row => row.Kind == EtcdDifferenceKind.Image);
 
-        cluster.Host.Write($"{OperationRecord.Folder}/{OperationKind.Upgrade}", "Update-EtcdCluster -EtcdVersion 3.7.0\n");
+        cluster.Host.Write($"{OperationRecord.Folder}/{OperationKind.Upgrade}", new UpgradeRecord("3.7.0").ToJson() + "\n");
 
         Assert.Equal([NotRunning], await CompareAsync(cluster));
     }

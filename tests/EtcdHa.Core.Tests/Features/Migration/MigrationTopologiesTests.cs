@@ -1,4 +1,5 @@
 using EtcdHa.Core.Features.Migration;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Migration;
@@ -62,11 +63,11 @@ public sealed class MigrationTopologiesTests
             IsMemberListKnown = true,
             Members = [.. all[..4].Select(m => new EtcdQuorumMember { Name = m.Name, ServingState = EtcdServingState.Serving, PeerUrls = [m.PeerUrl(Stacked)] })],
         };
-        const string Record = "Move-EtcdCluster -NewMember 'new0=10.0.1.1', 'new1=10.0.1.2', 'new2=10.0.1.3' -KeepOldMembers";
-        MigrationState state = new(topologies, cluster, [], [], topologies.Combined.Members.ToDictionary(m => m, _ => Record));
+        OperationRecord record = new MigrationRecord(["new0=10.0.1.1", "new1=10.0.1.2", "new2=10.0.1.3"], KeepsOldMembers: true);
+        MigrationState state = new(topologies, cluster, [], [], topologies.Combined.Members.ToDictionary(m => m, _ => record));
 
         Assert.Equal((mayResume, mayUndo), (state.Conflict(isUndo: false) is null, state.Conflict(isUndo: true) is null));
-        Assert.Equal(EtcdError.MigrationRefused, (state with { Records = new Dictionary<EtcdMember, string>() }).Conflict(isUndo: false)?.Id);
+        Assert.Equal(EtcdError.MigrationRefused, (state with { Records = new Dictionary<EtcdMember, OperationRecord>() }).Conflict(isUndo: false)?.Id);
     }
 
     [Theory]

@@ -1,0 +1,65 @@
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Host;
+
+/// <param name="Version">The target etcd version, such as 3.5.30.</param>
+/// <param name="KubernetesVersion">The value of -KubernetesVersion; null if the command had none.</param>
+internal sealed partial record UpgradeRecord(string Version, string? KubernetesVersion = null, bool IsDowngrade = false)
+    : OperationRecord(OperationKind.Upgrade)
+{
+    protected override bool IsValid => VersionText().IsMatch(Version ?? "") && VersionText().IsMatch(KubernetesVersion ?? Version!);
+
+    public override string ToString() => $"Update-EtcdCluster -EtcdVersion {Version}"
+        + (KubernetesVersion is null ? "" : $" -KubernetesVersion {KubernetesVersion}") + (IsDowngrade ? " -Downgrade" : "");
+
+    [GeneratedRegex(@"\Av?[0-9]+\.[0-9]+[A-Za-z0-9.+_-]*\z")]
+    private static partial Regex VersionText();
+}
+
+/// <param name="Owner">The user and the workstation that have the staging folder.</param>
+internal sealed record RotationRecord(string StagingPath, string Owner) : OperationRecord(OperationKind.CaRotation)
+{
+    public override string ToString()
+        => TerminalText.Sanitize($"Update-EtcdCertificateAuthority, with the staging folder {StagingPath} of {Owner}");
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<MemberAction>))]
+internal enum MemberAction
+{
+    Add,
+    Remove,
+    Repair,
+    Set,
+}
+
+/// <param name="Address">The new address; null if the member keeps its address.</param>
+/// <param name="NewName">Null if the member keeps its name.</param>
+internal sealed record MemberChangeRecord(MemberAction Action, string Member, string? Address = null, string? NewName = null)
+    : OperationRecord(OperationKind.MemberChange)
+{
+    protected override bool IsValid => Enum.IsDefined(Action) && IsName(Member) && IsName(NewName ?? Member)
+        && (Address is null ? Action != MemberAction.Add : IsAddress(Address));
+
+    public override string ToString() => Action == MemberAction.Add
+        ? $"Add-EtcdMember '{Member}={Address}'"
+        : $"{Action}-EtcdMember -Member {Member}" + (Address is null ? "" : $" -Address {Address}")
+            + (NewName is null ? "" : $" -NewName {NewName}");
+}
+
+/// <param name="NewMembers">The members in -NewMember, each as name=address.</param>
+/// <param name="HasMoreSettings">Whether the command had settings that the record lacks, so that the record alone cannot repeat it.</param>
+internal sealed record MigrationRecord(IReadOnlyList<string> NewMembers, bool KeepsOldMembers = false, bool HasMoreSettings = false)
+    : OperationRecord(OperationKind.Migration)
+{
+    protected override bool IsValid => NewMembers is { Count: > 0 }
+        && NewMembers.All(member => member?.Split('=') is [var name, var address] && IsName(name) && IsAddress(address));
+
+    public static string TextOf(EtcdMember member) => $"{member.Name}={member.Address}";
+
+    public bool Adds(EtcdMember member) => NewMembers.Contains(TextOf(member));
+
+    public override string ToString() => $"Move-EtcdCluster -NewMember {string.Join(", ", NewMembers.Select(CommandText.Quote))}"
+        + (KeepsOldMembers ? " -KeepOldMembers" : "");
+}
