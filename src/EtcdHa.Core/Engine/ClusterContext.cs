@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
@@ -43,6 +44,9 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>The <see cref="ClusterGuard"/> that ran the safety checks for this command; null if the checks have not run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
 
+    /// <summary>The facts in which the runner found no reason to refuse the operation, just before the procedure plans.</summary>
+    public ClusterFacts Facts => Guard?.Facts ?? throw new InvalidOperationException("The cluster guard has not run.");
+
     public StagingFolder Staging => new(StagingPath);
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
@@ -72,6 +76,14 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// </summary>
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
+
+    /// <summary>Reads the member list from the running cluster.</summary>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
+    public async Task<EtcdQuorum> ReadMemberListAsync(CancellationToken cancellationToken)
+    {
+        EtcdQuorum cluster = (await ObserveAsync([], cancellationToken)).Quorum;
+        return MemberListRule.Unavailable(cluster) is { } error ? throw error : cluster;
+    }
 
     /// <summary>Returns the status of members. For an unhealthy member, the status includes etcd's last log lines.</summary>
     public Task<EtcdMemberStatus[]> StatusOfAsync(ClusterView view, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)

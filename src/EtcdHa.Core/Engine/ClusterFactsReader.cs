@@ -15,9 +15,8 @@ namespace EtcdHa.Core.Engine;
 /// Collects the <see cref="ClusterFacts"/> from the staging folder, the hosts and etcd. Changes nothing. A member or a host that does not
 /// answer is a fact, not an error.
 /// </summary>
-/// <param name="newClient">Creates a client for etcd's API.</param>
 internal sealed class ClusterFactsReader(
-    EtcdTopology topology, string stagingPath, ClusterHosts hosts, Func<EtcdClusterClient> newClient, TimeProvider clock)
+    EtcdTopology topology, string stagingPath, ClusterHosts hosts, IEtcdClusterClient etcd, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
 
@@ -31,8 +30,8 @@ internal sealed class ClusterFactsReader(
     /// <summary>The maximum number of hosts to inspect at the same time.</summary>
     public int ThrottleLimit { get; init; } = topology.Members.Count;
 
-    /// <summary>Creates a client that connects through SSH. Without it, the hosts' connections are not tested.</summary>
-    public Func<EtcdClusterClient>? NewTunneledClient { get; init; }
+    /// <summary>The clients for <see cref="FactParts.Peers"/>: the usual one, and one that connects through SSH.</summary>
+    public (EtcdClusterClient Usual, EtcdClusterClient Tunneled)? PeerClients { get; init; }
 
     /// <param name="members">The members whose hosts are inspected.</param>
     public Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
@@ -56,14 +55,13 @@ internal sealed class ClusterFactsReader(
         // Stop waiting shortly before the timeout, so that the facts that have arrived can still be reported.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limits.Cluster * 0.9);
-        await using EtcdClusterClient etcd = newClient();
-        ClusterFacts facts = await QueryAsync(etcd, inspect(limit.Token), parts, limit.Token);
-        facts = await WithDetailsAsync(etcd, facts, parts, limit.Token);
+        ClusterFacts facts = await QueryAsync(inspect(limit.Token), parts, limit.Token);
+        facts = await WithDetailsAsync(facts, parts, limit.Token);
 
         // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
         if (parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any())
         {
-            facts = await WithUidKeysAsync(etcd, facts, limit.Token);
+            facts = await WithUidKeysAsync(facts, limit.Token);
         }
 
         facts = await WithHistoryAsync(facts, limit.Token);
@@ -98,16 +96,15 @@ internal sealed class ClusterFactsReader(
     }
 
     // Checks the members' health while the hosts are inspected.
-    private async Task<ClusterFacts> QueryAsync(
-        EtcdClusterClient etcd, Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
+    private async Task<ClusterFacts> QueryAsync(Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
     {
         using var optional = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = Task.FromResult<IReadOnlyList<EtcdMember>>([]);
         Task<DateTimeOffset?> expiry = Task.FromResult<DateTimeOffset?>(null);
-        if (parts.HasFlag(FactParts.Peers))
+        if (parts.HasFlag(FactParts.Peers) && PeerClients is var (client, _))
         {
-            forcing = OrAsync(etcd.ForcingNewClusterAsync(topology, optional.Token), _ => []);
-            expiry = OrAsync(etcd.EarliestCertificateExpiryAsync(topology, optional.Token), _ => null);
+            forcing = OrAsync(client.ForcingNewClusterAsync(topology, optional.Token), _ => []);
+            expiry = OrAsync(client.EarliestCertificateExpiryAsync(topology, optional.Token), _ => null);
         }
 
         ClusterFacts facts;
@@ -115,7 +112,7 @@ internal sealed class ClusterFactsReader(
         {
             IReadOnlyList<EtcdEndpointHealth> rows = parts.HasFlag(FactParts.Quorum)
                 ? await etcd.CheckAsync(topology, cancellationToken)
-                : await CheckRunningAsync(etcd, await inspecting, cancellationToken);
+                : await CheckRunningAsync(await inspecting, cancellationToken);
 
             // The checks of the ports hang if a firewall drops traffic. Once the members have answered, they get only a little more time.
             optional.CancelAfter(Limits.Member / 4);
@@ -135,8 +132,7 @@ internal sealed class ClusterFactsReader(
     }
 
     // Queries only the hosts on which etcd runs. A host that did not answer over SSH would cost a second timeout.
-    private async Task<IReadOnlyList<EtcdEndpointHealth>> CheckRunningAsync(
-        EtcdClusterClient etcd, ClusterFacts facts, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdEndpointHealth>> CheckRunningAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdMember[] running = [.. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0).Select(h => h.Member)];
         IReadOnlyList<EtcdEndpointHealth> rows =
@@ -148,19 +144,17 @@ internal sealed class ClusterFactsReader(
     }
 
     // Compares the data and the connections of the healthy members, and reads the logs and databases of the others.
-    private async Task<ClusterFacts> WithDetailsAsync(
-        EtcdClusterClient etcd, ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
+    private async Task<ClusterFacts> WithDetailsAsync(ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
-        Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(etcd, facts, parts, cancellationToken);
+        Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(facts, parts, cancellationToken);
         Task<InspectedHost[]> explained = Task.WhenAll(facts.Hosts.Select(
             host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsHealthy(host.Member)
                 ? _hostReader.ExplainAsync(host, cancellationToken)
                 : Task.FromResult(host)));
         PeerLink[] links = [];
         EtcdMember[] awaiting = [];
-        if (parts.HasFlag(FactParts.Peers) && NewTunneledClient is not null)
+        if (parts.HasFlag(FactParts.Peers) && PeerClients is var (_, tunneled))
         {
-            await using EtcdClusterClient tunneled = NewTunneledClient();
             var peers = new PeerChecks(facts, tunneled);
             links = await peers.LinksAsync(cancellationToken);
             awaiting = await peers.AwaitingFirstQuorumAsync(cancellationToken);
@@ -174,8 +168,7 @@ internal sealed class ClusterFactsReader(
         };
     }
 
-    private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
-        EtcdClusterClient etcd, ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
         // During a CORRUPT alarm, only the comparison shows which member may be removed. Different versions compute different hashes.
         bool isNeeded = parts.HasFlag(FactParts.Comparison) || (parts.HasFlag(FactParts.Quorum) && facts.View.IsCorrupt);
@@ -196,7 +189,7 @@ internal sealed class ClusterFactsReader(
             })]);
     }
 
-    private async Task<ClusterFacts> WithUidKeysAsync(EtcdClusterClient etcd, ClusterFacts facts, CancellationToken cancellationToken)
+    private async Task<ClusterFacts> WithUidKeysAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string? reason = null;
         try
@@ -252,6 +245,8 @@ internal sealed class ClusterFactsReader(
         {
             Topology = staged,
             Record = folder.Record,
+            CaPath = folder.CaCertificatePath,
+            CaKeyPath = folder.CaKeyPath,
             HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).CurrentPhase is not null,
             Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
@@ -292,14 +287,13 @@ internal sealed class ClusterFactsReader(
                 return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
             }
 
-            await using EtcdClusterClient health = newClient();
             try
             {
                 // The health check selects its client certificate by member name, but the staging folder has no certificate for a member
                 // that is not in the topology. Query this member under the name of the topology's first member, so that the check finds a
                 // certificate.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
-                return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
+                return (await etcd.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
             catch (EtcdCertificateException)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
@@ -14,10 +15,8 @@ namespace EtcdHa.Core.Engine;
 /// turns out to belong to another cluster, this class also prevents the command from connecting to that host again.
 /// </summary>
 /// <param name="hosts">The command's SSH connections to the hosts.</param>
-/// <param name="newHealth">Creates a client for etcd's API.</param>
 internal sealed class ClusterGuard(
-    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
-    int throttleLimit,
+    EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, IEtcdClusterClient etcd, int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
     // How long the result of inspecting the hosts stays valid. The hosts can change while a command waits at a confirmation prompt. If the
@@ -25,7 +24,7 @@ internal sealed class ClusterGuard(
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
-    private readonly ClusterFactsReader _reader = new(topology, stagingPath, hosts, newHealth, clock)
+    private readonly ClusterFactsReader _reader = new(topology, stagingPath, hosts, etcd, clock)
     {
         Request = request,
         ThrottleLimit = throttleLimit,
@@ -72,6 +71,20 @@ internal sealed class ClusterGuard(
     {
         await CheckAsync(topology.Members, cancellationToken);
         hosts.Guard = this;
+    }
+
+    /// <summary>Reads what the operation's own preconditions need, and throws the operation's refusal. Changes nothing.</summary>
+    public async Task RequireAllowedAsync(bool mayLoseQuorum, CancellationToken cancellationToken)
+    {
+        if (request.Needs != FactParts.None)
+        {
+            _facts = await _reader.RequeryAsync(_facts, request.Needs, cancellationToken);
+        }
+
+        if ((request with { MayLoseQuorum = mayLoseQuorum }).Refusal(_facts) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
     /// <summary>Checks that a member's new host does not belong to another cluster.</summary>
@@ -128,7 +141,9 @@ internal sealed class ClusterGuard(
         _hasLocked = true;
         EtcdMember[] connected = [.. topology.Members.Where(hosts.IsConnected)];
         bool isCurrent = clock.GetElapsedTime(_inspectedAt) < InspectionMaxAge && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
-        if (isFirstLock && !isCurrent)
+
+        // An operation with preconditions of its own is planned from these facts, so they must be from after the lock.
+        if (isFirstLock && (!isCurrent || request.Needs != FactParts.None))
         {
             await CheckAsync(connected, cancellationToken);
         }

@@ -157,6 +157,11 @@ internal sealed class Runner
                 StagedEdit.Refuse(_context.Topology, _context.StagingPath);
             }
 
+            if (_context.Guard is { } guard)
+            {
+                await guard.RequireAllowedAsync(_context.Settings.MayLoseQuorum, token);
+            }
+
             plan = await procedure.PlanAsync(token);
         }
     }

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Transport.Shell;
@@ -27,6 +28,14 @@ internal static class Procedures
             ExceptionDispatchInfo.Throw(e.Cause.Error);
             throw;
         }
+    }
+
+    /// <summary>Runs the cluster guard, so that the runner applies the operation's refusal.</summary>
+    public static async Task<ClusterContext> GuardedAsync(this ClusterContext context, ChangeRequest request)
+    {
+        ClusterGuard guard = new(context.Topology, context.StagingPath, request, context.Hosts, context.Etcd, 3, TimeProvider.System);
+        await guard.CheckAsync(TestContext.Current.CancellationToken);
+        return context;
     }
 
     public static ClusterContext WithRun(this ClusterContext context) => context with

@@ -43,7 +43,10 @@ internal static class AccessFindings
 
     private static Proposal Unlock(ClusterFacts facts)
     {
-        Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost");
+        Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost")
+        {
+            Request = new(ClusterOperation.Auxiliary, [.. facts.Topology.Members.Where(facts.CanChange)]) { WorksOnReadOnlyCluster = true },
+        };
         return facts.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;
     }
 }

@@ -31,6 +31,13 @@ internal sealed class Advice(ClusterFacts facts)
 
     public bool IsAllowed(Proposal proposal) => ReferenceEquals(Allowed(proposal), proposal);
 
+    /// <summary>Returns the error of a proposal's own preconditions; null if they hold.</summary>
+    public EtcdHaException? OwnRefusal(Proposal proposal) => proposal.Request?.OwnRefusal(facts);
+
+    /// <summary>Checks whether a proposal could run now, unless a rule that all operations share refuses it.</summary>
+    public bool IsPossible(Proposal proposal) => proposal.Helps
+        && (proposal.NeedsPreparation || proposal.Request?.IsReady(facts) != false) && OwnRefusal(proposal) is null;
+
     /// <summary>Returns the first of several alternatives that would not be refused; empty if all would be refused.</summary>
     public IEnumerable<Proposal> FirstAllowed(params IEnumerable<Proposal> alternatives) => Allowed(alternatives).Take(1);
 
@@ -54,14 +61,19 @@ internal sealed class Advice(ClusterFacts facts)
     // returns the command that updates them. Otherwise, returns null.
     private Proposal? Allowed(Proposal proposal)
     {
-        if (!proposal.IsPossible || proposal.Request is not { } request)
+        if (!IsPossible(proposal))
         {
-            return proposal.IsPossible ? proposal : null;
+            return null;
+        }
+
+        if (proposal.Request is not { } request)
+        {
+            return proposal;
         }
 
         // A restore ignores a disagreement between the topology and the staging folder, because it generates a new token.
         bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
-        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts, request)?.Id;
+        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : request.Refusal(facts)?.Id;
         return refusal is null ? proposal
             : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped
                 ? Allowed(Commands.Refresh())

@@ -44,21 +44,21 @@ internal static class BackupFindings
                 BackupMissing, Warning, null,
                 newest is null ? "the backup folders have no verified backup of this cluster" : string.Create(
                     CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC"),
-                new Proposal("Take a backup.", "Backup-EtcdCluster") { IsPossible = facts.HasQuorum && !facts.View.IsCorrupt }
+                new Proposal("Take a backup.", "Backup-EtcdCluster").When(facts.HasQuorum && !facts.View.IsCorrupt)
                     .With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder"))),
         ];
     }
 
     private static EtcdFinding OfCopy(Advice advice, EtcdBackupScheduleHost host) => advice.Finding(
         BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
-        advice.Commands.OnHealthyCluster(
+        advice.Commands.OnCluster(
             "Fix the cause, and then retry the copy.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups),
         Proposals.Manual("Or fix the cause, and wait. The backup timer retries the copy at its next run."));
 
     private static EtcdFinding OfSchedule(Advice advice, EtcdBackupSchedule schedule)
     {
         string evidence = $"the state of the backup schedule is {schedule.State}: {schedule.Reason}";
-        Proposal register = advice.Commands.OnHealthyCluster(
+        Proposal register = advice.Commands.OnCluster(
             "Install the backup timer on all hosts.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
         return schedule.State switch
         {

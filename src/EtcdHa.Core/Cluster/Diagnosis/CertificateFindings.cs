@@ -24,14 +24,12 @@ internal static class CertificateFindings
         if (due.FirstOrDefault(c => c.Name == KubeadmCertificates.CaName) is { } ca)
         {
             Proposal rotate = advice.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
-            yield return advice.Finding(
-                id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}",
-                Proposals.Require(rotate, advice.Commands.IsComplete || id == CertificateExpired));
+            yield return advice.Finding(id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}", rotate);
             yield break;
         }
 
-        Proposal renew = advice.Commands.OnMembers(
-            "Renew the certificates.", RenewCmdlet, ClusterOperation.RenewCertificates, [.. due.Select(c => c.Member).Distinct()]);
+        Proposal renew = Proposals.OnMembers(
+            "Renew the certificates.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [.. due.Select(c => c.Member).Distinct()]));
         foreach (IGrouping<EtcdMember, Placed> host in due.GroupBy(c => c.Member))
         {
             string what = $"the {(host.Count() == 1 ? "certificate" : "first of the certificates")} "
@@ -68,8 +66,8 @@ internal static class CertificateFindings
             // A renewal does not replace the CA, and does not correct a wrong path in the manifest.
             bool canRenew = advice.Facts.Staged.HasCaKey && problems.All(p => p.Name != KubeadmCertificates.CaName)
                 && !MemberFindings.CanResetManifest(advice, host);
-            Proposal renew = advice.Commands.OnMembers(
-                $"Issue new certificates for {host.Member}.", RenewCmdlet, ClusterOperation.RenewCertificates, host.Member);
+            Proposal renew = Proposals.OnMembers(
+                $"Issue new certificates for {host.Member}.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [host.Member]));
             Proposal install = advice.Commands.InstallManifest(host.Member) with
             {
                 Description = $"Install the files of {host.Member} again. etcd keeps its data.",
@@ -78,7 +76,7 @@ internal static class CertificateFindings
                 CertificateInvalid, Warning, host.Member.Name,
                 $"etcd cannot start with its certificate files ({string.Join("; ", problems.Select(p => p.Text))})",
                 advice.FirstAllowed(
-                    Proposals.Require(renew, canRenew), install,
+                    renew.When(canRenew), install,
                     Proposals.Manual($"Restore the certificate files of {host.Member} from a backup.", host.Member)));
         }
     }

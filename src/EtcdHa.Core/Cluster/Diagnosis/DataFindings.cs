@@ -69,11 +69,9 @@ internal static class DataFindings
             yield return advice.Finding(
                 DataInconsistent, Critical, null,
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
-                Proposals.Manual(
-                    "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member, and find the member "
-                    + "with the correct data. Then run Restore-EtcdCluster -Rollback "
-                    + $"-ClusterName {CommandText.Argument($"{advice.Facts.Topology}")} -FromMember with that member.",
-                    disputed));
+                Proposals.Manual("Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed),
+                advice.Commands.Restore("", RestoreAdvice.FromMember, new Placeholder("member"), replacesRunning: true)
+                    .After("Find the member with the correct data."));
         }
     }
 
@@ -81,20 +79,18 @@ internal static class DataFindings
     {
         (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
-        Proposal raiseQuota = Proposals.Manual(
-            $"Raise {EtcdQuota.Flag} in the topology and run Install-EtcdCluster, or delete unneeded keys.");
+        Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in the topology, unless you can delete unneeded keys.");
         Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
-        Proposal recoverLater = Proposals.Manual(
-            "Resolve the other problems first, so that all members are healthy and reachable. Then run Clear-EtcdAlarm -Recover.");
         foreach (string alarm in alarms)
         {
-            Proposal clear = commands.OnHealthyCluster(
+            Proposal clear = commands.OnCluster(
                 "Clear the alarm, because all members have the same data.", "Clear-EtcdAlarm", ClusterOperation.Operate);
             Proposal recover = clear.With("Recover", true) with
             {
                 Description = "Compact and defragment the database, and clear the alarm.",
                 DataLoss = "old revisions of the keys; the current values are kept",
             };
+            Proposal recoverLater = recover.After("Resolve the other problems first, so that all members are healthy and reachable.");
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             yield return advice.Finding(
                 AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes",
@@ -105,11 +101,12 @@ internal static class DataFindings
 
         if (Fullest(facts) is var (size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))
         {
-            Proposal defragment = commands.OnHealthyCluster("Defragment the databases.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
+            Proposal defragment = commands.OnCluster("Defragment the databases.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
                 .With("MinimumFreePercent", "0").With("MinimumFree", "0");
+            defragment = defragment with { Request = defragment.Request! with { WorksOnReadOnlyCluster = true } };
             yield return advice.Finding(
                 DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
-                advice.FirstAllowed(Proposals.Require(defragment, inUse < QuotaWarningRatio * quota), raiseQuota));
+                advice.FirstAllowed(defragment.When(inUse < QuotaWarningRatio * quota)).DefaultIfEmpty(raiseQuota));
         }
 
         if (facts.HasQuorum && Lag(facts) is { } lag and >= MaxLag)

@@ -53,7 +53,7 @@ internal static class HostFindings
         ClusterFacts facts = advice.Facts;
         EtcdMember[] members = [.. facts.Members
             .Where(h => h.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New).Select(h => h.Member)];
-        if (members.Length == 0 || !advice.Commands.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.NeedsRollback)
+        if (members.Length == 0 || !advice.Facts.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.NeedsRollback)
         {
             yield break;
         }
@@ -71,7 +71,7 @@ internal static class HostFindings
     {
         (ClusterFacts facts, EtcdMember member) = (advice.Facts, host.Member);
         bool isHealthy = facts.IsHealthy(member);
-        Proposal Reinstall() => Proposals.Require(advice.Commands.InstallManifest(member), isHealthy && host.Etcd.IsKubeletRunning) with
+        Proposal Reinstall() => advice.Commands.InstallManifest(member).When(isHealthy && host.Etcd.IsKubeletRunning) with
         {
             Description = $"Install the manifest that the topology describes on {member}.",
         };
@@ -93,7 +93,7 @@ internal static class HostFindings
             yield return advice.Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",
                 advice.FirstAllowed(
-                    advice.Commands.StartKubelet(member), Proposals.Manual($"Run 'systemctl start kubelet' on {member}.", member)));
+                    Proposals.StartKubelet(member), Proposals.Manual($"Run 'systemctl start kubelet' on {member}.", member)));
         }
 
         if (host.Etcd is { IsKubeletDisabled: true, Manifest: not null })
@@ -106,7 +106,7 @@ internal static class HostFindings
         EtcdCommandLine? settings = host.Etcd.Settings;
         foreach ((string flag, bool value, string consequence) in DangerousFlags.Where(d => settings?.Switch(d.Flag) == d.Value))
         {
-            Proposal edit = Proposals.Manual($"Remove {flag} from the topology, and then run Install-EtcdCluster.");
+            Proposal edit = advice.Commands.Apply($"Remove {flag} from the topology.");
             yield return advice.Finding(
                 DangerousSetting, Warning, member.Name, $"etcd runs with --{flag}={(value ? "true" : "false")}, so {consequence}",
                 member.ExtraValue(facts.Topology, flag) is null ? Reinstall() : edit);

@@ -33,14 +33,14 @@ internal static class LocalStateFindings
         {
             yield return advice.Finding(
                 LocalStateStale, Warning, null, $"the hosts have the topology's member names, but run the cluster {found.Name}",
-                (advice.Commands.Refresh() with { IsPossible = true }).With(Proposals.SourceCluster, found.Name)
+                (advice.Commands.Refresh() with { Helps = true }).With(Proposals.SourceCluster, found.Name)
                     .If(EtcdActionCondition.ChangedElsewhere, "If this cluster was restored by hand, or its data loss was accepted"));
         }
         else if (facts.Staged.Ca is null && facts.Members.Any())
         {
             // A healthy cluster can be monitored without a staging folder, but the commands that repair a cluster need one.
             yield return advice.Finding(
-                LocalStateStale, advice.Commands.IsComplete ? Info : Warning, null, $"the staging folder {facts.Staged.Path} has no CA",
+                LocalStateStale, advice.Facts.IsComplete ? Info : Warning, null, $"the staging folder {facts.Staged.Path} has no CA",
                 advice.Commands.Refresh());
         }
         else if (FreshnessRule.FileDifferences(facts).ToArray() is { Length: > 0 } files)

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -98,9 +97,8 @@ internal static class MemberFindings
             EtcdMemberState.DataLost when WhyNewer(facts, host!) is { } newer => Finding(
                 MemberDataNewer, $"{status.Reason}; {newer}",
                 [
-                    Proposals.Manual(
-                        $"Find out which data is correct. To keep the data of {member}, run Restore-EtcdCluster -Rollback "
-                        + $"-ClusterName {CommandText.Argument($"{facts.Topology}")} -FromMember {member}.", member),
+                    commands.Restore("", RestoreAdvice.FromMember, member.Name, replacesRunning: true)
+                        .After($"Find out which data is correct. Continue only to keep the data of {member}.") with { Members = [member] },
                     .. DiscardNewerData(advice, member),
                 ]),
             EtcdMemberState.DataLost => Finding(MemberDataLost, status.Reason, Replace(advice, member, null)),
@@ -143,7 +141,7 @@ internal static class MemberFindings
         (Proposals commands, EtcdMember member) = (advice.Commands, host.Member);
         Proposal start = host.Etcd.Own.Count > 0 ? Investigate(advice.Facts, member)
             : !host.IsInstalled || CanResetManifest(advice, host) ? commands.InstallManifest(member)
-            : !host.Etcd.IsKubeletRunning ? commands.StartKubelet(member)
+            : !host.Etcd.IsKubeletRunning ? Proposals.StartKubelet(member)
             : commands.Start(member);
         IEnumerable<Proposal> replace = Replace(advice, member, null);
         bool hangs = host.Etcd.Own.Count > 0 && advice.Facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
@@ -152,7 +150,7 @@ internal static class MemberFindings
             :
             [
                 start,
-                Proposals.Require(commands.Restart(member), hangs).If(ProblemPersists, $"If {member} still does not respond"),
+                Proposals.Restart(member).When(hangs).If(ProblemPersists, $"If {member} still does not respond"),
                 .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
             ];
     }
@@ -170,12 +168,17 @@ internal static class MemberFindings
     {
         Proposal repair = advice.Commands.Repair(member, address);
         ClusterFacts facts = advice.Facts;
-        if (!advice.Commands.CanLock)
+        if (!facts.CanLock)
         {
             return WithoutLock(facts, member);
         }
 
-        if (repair.IsPossible || advice.Commands.AreOthersHealthy(member))
+        if (advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch })
+        {
+            return [Proposals.ReplaceCa(member)];
+        }
+
+        if (advice.IsPossible(repair) || facts.AreOthersHealthy(member))
         {
             return [repair with { Description = description ?? repair.Description }];
         }

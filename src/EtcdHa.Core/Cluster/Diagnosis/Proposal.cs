@@ -17,15 +17,23 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <summary>The arguments. A value is a string, a list of strings, a <see cref="Placeholder"/>, or true for a switch.</summary>
     public IReadOnlyList<(string Name, object Value)> Arguments { get; init; } = [];
 
-    /// <summary>The change that the cmdlet submits to the <see cref="SafetyRules"/>; null if the cmdlet changes no host.</summary>
+    /// <summary>The operation that the cmdlet would submit to the runner; null if the cmdlet changes no host.</summary>
     public ChangeRequest? Request { get; init; }
 
-    /// <summary>Whether the preconditions of the cmdlet's own procedure hold. The safety rules are checked separately.</summary>
-    public bool IsPossible { get; init; } = true;
+    /// <summary>Whether the command would help. Whether it would be refused is the decision of <see cref="Request"/>.</summary>
+    public bool Helps { get; init; } = true;
+
+    /// <summary>Whether the operator must do something first. The action is then a manual task that ends with the command.</summary>
+    public bool NeedsPreparation { get; private init; }
 
     public string DataLoss { get; init; } = "";
 
     public Proposal With(string name, object value) => this with { Arguments = [.. Arguments, (name, value)] };
+
+    public Proposal When(bool helps) => this with { Helps = Helps && helps };
+
+    /// <param name="task">What the operator must do before the command, as one or more sentences.</param>
+    public Proposal After(string task) => this with { Description = task, NeedsPreparation = true };
 
     /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
     /// <param name="clause">The condition in words, such as "If the host is gone permanently". It is put before the description.</param>
@@ -44,6 +52,11 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
         if (Cmdlet.Length == 0)
         {
             return action;
+        }
+
+        if (NeedsPreparation)
+        {
+            return action with { Description = $"{action.Description} Then run: {CommandLine(topology, stagingPath)}" };
         }
 
         Dictionary<string, object?> parameters = new() { ["Topology"] = topology, ["StagingPath"] = stagingPath };

@@ -1,14 +1,10 @@
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>
-/// The commands that the diagnosis can recommend. Each method evaluates the preconditions of the command's procedure in the observed
-/// state, using the same rules as the procedure.
-/// </summary>
+/// <summary>The commands that the diagnosis can recommend, each with the request that its cmdlet would submit.</summary>
 internal sealed class Proposals(ClusterFacts facts)
 {
     public const string ImportCmdlet = "Import-EtcdCluster";
@@ -17,13 +13,6 @@ internal sealed class Proposals(ClusterFacts facts)
     public const string UninstallCmdlet = "Uninstall-EtcdMember";
     public const string SourceCluster = "SourceCluster";
 
-    /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
-    public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(facts.CanChange), Topology.Members.Count);
-
-    /// <summary>Whether all members are healthy voters whose hosts can be changed. Commands that restart every member need this.</summary>
-    public bool IsComplete => facts.HasQuorum && Topology.Members.All(facts.CanChange)
-        && facts.Quorum.Members.All(m => m is { ServingState: EtcdServingState.Serving, Member: not null });
-
     private EtcdTopology Topology => facts.Topology;
 
     private bool HasCa => facts.Staged.Ca is not null;
@@ -31,9 +20,6 @@ internal sealed class Proposals(ClusterFacts facts)
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
     public static Proposal Manual(string description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
-
-    /// <summary>Adds a precondition to a proposal.</summary>
-    public static Proposal Require(Proposal proposal, bool holds) => proposal with { IsPossible = proposal.IsPossible && holds };
 
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 
@@ -52,7 +38,7 @@ internal sealed class Proposals(ClusterFacts facts)
             DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
-            IsPossible = facts.AreHostsSkipped || facts.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
+            Helps = facts.AreHostsSkipped || facts.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
                 && (facts.OwnerOf(h) == Ownership.Ours || facts.RoleOf(h) == HostRole.Member
                     || (!HasCa && Topology.ClusterId is null))),
         };
@@ -61,48 +47,42 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns a command that works on all members.</summary>
     public Proposal OnCluster(string description, string cmdlet, ClusterOperation operation)
-        => new(description, cmdlet) { Request = new(operation, Topology.Members), IsPossible = Topology.Members.All(facts.CanChange) };
-
-    /// <summary>Returns a command that works on all members and needs all of them to be healthy.</summary>
-    public Proposal OnHealthyCluster(string description, string cmdlet, ClusterOperation operation)
-        => Require(OnCluster(description, cmdlet, operation), IsComplete);
+        => new(description, cmdlet) { Request = new(operation, Topology.Members) };
 
     /// <summary>Returns a command that works on the members in its -Member parameter.</summary>
-    public Proposal OnMembers(string description, string cmdlet, ClusterOperation operation, params IReadOnlyList<EtcdMember> members)
-        => new(description, cmdlet)
-        {
-            Members = members,
-            Arguments = [("Member", members.Select(m => m.Name).ToArray())],
-            Request = new(operation, members),
-            IsPossible = members.Count > 0 && members.All(facts.CanChange),
-        };
+    public static Proposal OnMembers(string description, string cmdlet, ChangeRequest request) => new(description, cmdlet)
+    {
+        Members = request.Targets,
+        Arguments = [("Member", request.Targets.Select(m => m.Name).ToArray())],
+        Request = request,
+        Helps = request.Targets.Count > 0,
+    };
+
+    /// <summary>Returns the command that applies an edit of the topology.</summary>
+    /// <param name="edit">The edit, as a sentence.</param>
+    public Proposal Apply(string edit) => OnCluster("", "Install-EtcdCluster", Install).After(edit);
 
     public Proposal Start(params IReadOnlyList<EtcdMember> members)
     {
-        Proposal start = Require(
-            OnMembers($"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", Operate, members),
-            CanLock && !NextStartRule.Refusals(facts.View, members, NextStartRule.Refusal).Any());
+        Proposal start = OnMembers(
+            $"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", new StartRequest(members));
         return members.Any(m => facts.HostOf(m)?.Etcd.Stopped is not null)
             ? start.If(EtcdActionCondition.MaintenanceIsFinished, "If the maintenance is finished")
             : start;
     }
 
-    public Proposal Restart(EtcdMember member) => Require(
-        OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", Operate, member),
-        CanLock && !NextStartRule.Refusals(facts.View, [member], NextStartRule.Refusal).Any()
-            && IsAllowed(new(EtcdQuorumAction.Restart, member)));
+    public static Proposal Restart(EtcdMember member)
+        => OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", new RestartRequest([member]));
 
-    public Proposal StartKubelet(params IReadOnlyList<EtcdMember> members) => Require(
-        OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", ConfigureKubelet, members),
-        CanLock && members.All(CanRestart));
+    public static Proposal StartKubelet(params IReadOnlyList<EtcdMember> members)
+        => OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", new(ConfigureKubelet, members));
 
-    /// <summary>Returns the command that installs the manifests of members that have their data.</summary>
+    /// <summary>Returns the command that installs the manifests of members that have their data. Running members restart.</summary>
     public Proposal InstallManifest(params IReadOnlyList<EtcdMember> members)
     {
-        Proposal install = Require(
-            OnMembers($"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", Install, members),
-            HasCa && CanLock && members.All(m => CanRestart(m)
-                && facts.HostOf(m)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember }));
+        Proposal install = OnMembers(
+            $"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", new(Install, members))
+            .When(members.All(facts.CanRestart));
         if (members.Any(m => facts.HostOf(m) is { HasExitedWithEditedManifest: true }))
         {
             install = install with { DataLoss = "edits to the manifest that are not in the topology" };
@@ -111,76 +91,80 @@ internal sealed class Proposals(ClusterFacts facts)
         return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
     }
 
+    public static Proposal ReplaceCa(EtcdMember member)
+    {
+        Proposal copy = OnMembers(
+            $"Copy the cluster's CA to {member}, whose host has another CA.", "Copy-EtcdMemberFiles", new(ReplaceFiles, [member]));
+        return copy.With("ReplaceCa", true) with { DataLoss = "the CA and the certificates that are on the host now" };
+    }
+
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
     {
-        string description = $"Move the data of {Names(members)} aside, so that a restore is allowed.";
-        Proposal uninstall = OnMembers(description, UninstallCmdlet, Stop, members) with
-        {
-            DataLoss = $"the data of {Names(members)}, which is renamed and not deleted",
-        };
-
         // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the
         // silent members do not answer on their own hosts either.
         bool isConfirmed = facts.Quorum.HasQuorum == false && !facts.AreAllAwaitingFirstQuorum;
         bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || h.IsAwaitingFirstQuorum
             || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
-        return Require(
-            isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true),
-            CanLock && facts.RespondingClusterId is null && (isConfirmed || isNoneServing));
+        UninstallRequest request = new(members, EndsCluster: false) { MayLoseQuorum = !isConfirmed };
+        Proposal uninstall = OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", UninstallCmdlet, request)
+            .When(facts.RespondingClusterId is null && (isConfirmed || isNoneServing)) with
+        {
+            DataLoss = $"the data of {Names(members)}, which is renamed and not deleted",
+        };
+        return isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true);
     }
 
     /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>
     /// <param name="address">The member's new address or a <see cref="Placeholder"/>; null to keep the host.</param>
     public Proposal Repair(EtcdMember member, object? address = null)
     {
-        EtcdMember after = address is string known ? member with { Address = known } : member;
+        EtcdMember repaired = address is string known ? member.OnHost(known) : member;
         string description = address is null
             ? $"Remove {member} from the cluster and add it again. It copies the data from the other members."
             : $"Replace {member} with a new host.";
-        Proposal repair = ChangeMembers(OnMembers(description, RepairCmdlet, RepairMember, member), member, after, address is not null);
-        return Require(address is null ? repair : repair.With("Address", address), CanJoin(member, after));
+        RepairMemberRequest request = new(member, repaired) { ChangesHost = address is not null };
+        Proposal repair = FinishingUpgrade(OnMembers(description, RepairCmdlet, request));
+        return address is null ? repair : repair.With("Address", address);
     }
 
-    public Proposal Remove(EtcdMember member) => Require(
-        ChangeMembers(
-            OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", RemoveMember, member) with { DataLoss = OneCopy(member) },
-            member, member, leavesHost: true),
-        Topology.Members.Count > 1 && (!Topology.HoldsCaKey(member) || facts.Staged.HasCaKey));
+    public Proposal Remove(EtcdMember member)
+    {
+        Proposal remove = OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", new RemoveMemberRequest(member));
+        return FinishingUpgrade(remove with { DataLoss = OneCopy(member) });
+    }
 
     /// <summary>Returns the command that removes a member that is not in the topology.</summary>
     public Proposal Remove(EtcdQuorumMember other) => new($"Remove {other.Name} from the cluster.", "Remove-EtcdMember")
     {
         Arguments = [("MemberId", other.Id!)],
-        Request = new(RemoveMember, Topology.Members),
+        Request = new RemoveUnknownMemberRequest(Topology.Members, other.Id!),
         DataLoss = other.HasStarted ? OneCopy(other.Name) : "",
-        IsPossible = facts.HasQuorum && CanLock && IsAllowed(new(EtcdQuorumAction.Remove, []) { OtherId = other.Id }),
     };
 
     public Proposal Add(EtcdMember member) => new($"Add {member} to the cluster.", "Add-EtcdMember")
     {
         Arguments = [("NewMember", $"{member.Name}={member.Address}")],
-        Request = new(AddMember, Topology.Members),
-        IsPossible = CanChangeMembers(member, member) && CanJoin(member, member),
+        Request = new AddMemberRequest(Topology.Members, member),
     };
 
     /// <summary>Returns the command that changes a member's name or address.</summary>
-    public Proposal Change(EtcdMember before, EtcdMember after) => Require(
-        OnMembers($"Change {before}.", "Set-EtcdMember", ChangeMember, before)
-            .With(after.Name == before.Name ? "Address" : "NewName", after.Name == before.Name ? after.Address : after.Name),
-        CanChangeMembers(before, after) && CanRestart(before));
+    public static Proposal Change(EtcdMember before, EtcdMember after)
+    {
+        Proposal change = OnMembers($"Change {before}.", "Set-EtcdMember", new ChangeMemberRequest(before, after));
+        return after.Name == before.Name ? change.With("Address", after.Address) : change.With("NewName", after.Name);
+    }
 
     /// <summary>Returns the command that restores the cluster on all hosts that can be changed.</summary>
     /// <param name="parameter">FromMember or SnapshotPath.</param>
-    public Proposal Restore(string description, string parameter, object source)
+    /// <param name="replacesRunning">Whether to roll back although the running cluster is not known to have lost data.</param>
+    public Proposal Restore(string description, string parameter, object source, bool replacesRunning = false)
     {
         EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
-        bool rollsBack = facts.NeedsRollback;
+        bool rollsBack = replacesRunning || facts.NeedsRollback;
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
-            Request = new(ClusterOperation.Restore, [.. Topology.Members.Except(lost)]) { RollsBack = rollsBack },
-            IsPossible = HasCa && CanLock && (facts.RespondingClusterId is null || rollsBack) && BlockingRestore().Length == 0
-                && !NextStartRule.Refusals(facts.View, Topology.Members.Except(lost), NextStartRule.WithNewManifest).Any(),
+            Request = new RestoreDataRequest([.. Topology.Members.Except(lost)]) { RollsBack = rollsBack },
         };
         restore = rollsBack ? restore.With("Rollback", true) : restore;
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
@@ -196,66 +180,29 @@ internal sealed class Proposals(ClusterFacts facts)
             (RestoreAdvice.FromMember, survivor.Name), ("SingleMember", true), ("ClusterName", Topology.ToString()),
             ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
         ],
-        Request = new(ClusterOperation.Restore, [.. Topology.Members.Where(facts.CanChange)]),
-        IsPossible = HasCa && facts.CanChange(survivor) && facts.RespondingClusterId is null
-            && !NextStartRule.Refusals(facts.View, [survivor], NextStartRule.WithNewManifest).Any(),
+        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)]) { OnlyMember = survivor.Name },
     };
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
     public Proposal AcceptDataLoss()
     {
+        IReadOnlyList<EtcdBackup> backups = facts.Backups ?? [.. facts.Snapshots.Select(s => s.Backup).OfType<EtcdBackup>()];
         Proposal accept = new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
         {
             Arguments = [("AcceptDataLoss", Topology.ToString())],
-            Request = new(Operate, Topology.Members) { WorksOnReadOnlyCluster = true },
-            IsPossible = Topology.Members.All(facts.CanChange) && facts.Members.All(host => facts.IsHealthy(host.Member)),
+            Request = new AcceptDataLossRequest(Topology.Members, backups) { WorksOnReadOnlyCluster = true },
             DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
         };
         return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
     }
 
-    /// <summary>Returns the hosts whose data prevents a restore, because together they could regain the quorum.</summary>
-    public InspectedHost[] BlockingRestore() => facts.NeedsRollback ? []
-        : RestoreRule.Recoverable(Topology, facts.OwnHosts.Where(h => !facts.IsDamaged(h.Member)), h => h.Stored);
-
-    /// <summary>
-    /// Checks whether all other voters are healthy. etcd adds a member only while every voter is connected (server/etcdserver:
-    /// mayAddMember).
-    /// </summary>
-    public bool AreOthersHealthy(EtcdMember member)
-        => facts.Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
-
     private static string OneCopy(object member) => $"the copy of the data on {member}; the other members keep theirs";
 
-    private bool CanJoin(EtcdMember before, EtcdMember after)
-        => (AreOthersHealthy(before) || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true })
-            && facts.Comparison.All(row => row.State != EtcdDataState.NoMajority)
-            && !NextStartRule.Refusals(facts.View, Topology.Members, NextStartRule.ForceNewCluster).Any();
-
-    private bool CanChangeMembers(EtcdMember before, EtcdMember after)
-        => facts.HasQuorum && HasCa && CanLock && !MemberListRule.Differences(facts.Quorum, before, after).Any();
-
-    // Adds the preconditions of removing a member. If the member is the last one with the old version of an unfinished upgrade, the
-    // command needs -FinishUpgrade.
-    private Proposal ChangeMembers(Proposal proposal, EtcdMember before, EtcdMember after, bool leavesHost)
-    {
-        proposal = proposal with
+    // The removal of the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
+    private Proposal FinishingUpgrade(Proposal removal) => !UnfinishedRule.EndsRollback(facts, removal.Request!) ? removal
+        : removal.With("FinishUpgrade", true) with
         {
-            IsPossible = (proposal.IsPossible || leavesHost) && CanChangeMembers(before, after)
-                && (MemberListRule.Find(facts.Quorum, before) is null || IsAllowed(new(EtcdQuorumAction.Remove, before))),
+            Request = removal.Request! with { MayFinishUpgrade = true },
+            DataLoss = "the option to roll back the unfinished upgrade",
         };
-        return !proposal.IsPossible || !UnfinishedRule.EndsRollback(facts, proposal.Request!) ? proposal
-            : proposal.With("FinishUpgrade", true) with
-            {
-                Request = proposal.Request! with { MayFinishUpgrade = true },
-                DataLoss = "the option to roll back the unfinished upgrade",
-            };
-    }
-
-    private bool CanRestart(EtcdMember member) => facts.View.Find(member) is not { ServingState: EtcdServingState.Serving }
-        || IsAllowed(new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false });
-
-    private bool IsAllowed(Disruption disruption) => QuorumRule.Decide(
-        disruption with { DivergentMembers = DataComparison.Divergent(facts.Comparison) }, facts.View, TimeSpan.Zero)
-        is { IsAllowed: true } or { Reason: EtcdQuorumReason.NoStableLeader };
 }

@@ -157,7 +157,7 @@ internal static class QuorumFindings
 
         bool NeedsManifest(InspectedHost host) => !host.IsInstalled || MemberFindings.CanResetManifest(advice, host);
 
-        yield return advice.Commands.StartKubelet(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false }));
+        yield return Proposals.StartKubelet(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false }));
         yield return advice.Commands.Start(Down(h => h.Etcd.IsKubeletRunning && !NeedsManifest(h)));
         yield return advice.Commands.InstallManifest(Down(NeedsManifest));
     }

@@ -36,7 +36,7 @@ internal static class RestoreAdvice
     private static Proposal? Prerequisite(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (!advice.Commands.CanLock)
+        if (!advice.Facts.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
             Proposal replace = Proposals.Manual(
@@ -62,9 +62,9 @@ internal static class RestoreAdvice
 
         // A restore is refused while a majority of the hosts have data of the same cluster. If that data has a different cluster ID than
         // the topology and is the newest data, the cluster was restored from another workstation.
-        InspectedHost[] blocking =
+        InspectedHost[] blocking = facts.NeedsRollback ? [] :
         [
-            .. advice.Commands.BlockingRestore().OrderBy(Position)
+            .. RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts)).OrderBy(Position)
                 .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
         ];
         return blocking.Length == 0 ? null
@@ -75,7 +75,7 @@ internal static class RestoreAdvice
 
     // A single member needs no new hosts, so it is the fastest way out when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
-        => Survivors(advice.Facts).Where(_ => !advice.Commands.CanLock)
+        => Survivors(advice.Facts).Where(_ => !advice.Facts.CanLock)
             .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(Position).Take(1)
             .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
 

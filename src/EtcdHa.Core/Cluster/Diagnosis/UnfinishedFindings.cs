@@ -32,7 +32,7 @@ internal static class UnfinishedFindings
 
         // Running the restore again with the same source resumes it. Until it has replaced data, it may have been abandoned long ago, and
         // the source that loses the least comes first.
-        bool hasReplacedData = marked.Any(h => RestoreRule.IsRestored(facts.Topology, h.Stored));
+        bool hasReplacedData = marked.Any(h => RestoreRule.IsRestored(facts.Topology, h));
         IEnumerable<Proposal> restores = RestoreAdvice.Of(advice).OrderByDescending(
             p => hasReplacedData && p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
         yield return advice.Finding(
@@ -73,18 +73,22 @@ internal static class UnfinishedFindings
             MigrationUnfinished, Warning, null,
             $"the migration to {string.Join(", ", recorded.NewMembers)} is unfinished" + (facts.HasLeftOldMembers
                 ? ". The old members are stopped. The new members were not checked, because the topology does not list them yet" : ""),
-            Proposals.Require(Move("Resume the migration, and keep the old members", "KeepOldMembers"), keeps),
+            Move("Resume the migration, and keep the old members", "KeepOldMembers").When(keeps),
             keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "If you are ready to remove the old members") : finish,
-            Proposals.Require(Move("Undo the migration", "Undo"), hasAllOld)
+            Move("Undo the migration", "Undo").When(hasAllOld)
                 .If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old members"));
 
         Proposal Move(string description, string? option)
         {
-            Proposal move = new Proposal($"{description}.", "Move-EtcdCluster").With("NewMember", recorded.NewMembers.ToArray());
+            Proposal move = new($"{description}.", "Move-EtcdCluster")
+            {
+                Arguments = [("NewMember", recorded.NewMembers.ToArray())],
+                Request = new(ClusterOperation.Migrate, old) { WorksOnReadOnlyCluster = true },
+            };
+            move = option is null ? move : move.With(option, true);
             return recorded.HasMoreSettings
-                ? Proposals.Manual($"{description}: run Move-EtcdCluster with the same members and -KnownClient as before"
-                    + (option is null ? "." : $", and with -{option}."))
-                : Proposals.Require(option is null ? move : move.With(option, true), old.All(facts.CanChange));
+                ? move.After($"{description}. Add the same member settings and -KnownClient as before to the following command.")
+                : move;
         }
     }
 
@@ -102,7 +106,7 @@ internal static class UnfinishedFindings
         UpgradeRecord? recorded = records.OfType<UpgradeRecord>().FirstOrDefault();
         bool isDowngrade = recorded?.IsDowngrade ?? facts.Health.Any(h => h.DowngradeTarget is not null);
         string target = recorded?.Version ?? $"{(isDowngrade ? versions.Min() : versions.Max())}";
-        Proposal update = Rolling(advice, $"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade);
+        Proposal update = advice.Commands.OnCluster($"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade);
         Proposal finish = update.With("EtcdVersion", target);
         if (recorded?.KubernetesVersion is { } kubernetes)
         {
@@ -118,7 +122,7 @@ internal static class UnfinishedFindings
             {
                 Condition = EtcdActionCondition.ChangeIsUnwanted,
                 Description = "If you want to keep the previous version, roll back instead.",
-                IsPossible = update.IsPossible && versions.Length > 1,
+                Helps = versions.Length > 1,
             });
     }
 
@@ -129,7 +133,7 @@ internal static class UnfinishedFindings
         {
             yield return advice.Finding(
                 CaRotationUnfinished, Warning, null, "a CA rotation is unfinished",
-                Rolling(advice, "Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa));
+                advice.Commands.OnCluster("Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa));
         }
         else if (UnfinishedRule.RecordedRotation(cluster) is { } recorded)
         {
@@ -140,10 +144,6 @@ internal static class UnfinishedFindings
                     + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder."));
         }
     }
-
-    // An upgrade and a CA rotation restart every member. They need a healthy cluster without alarms.
-    private static Proposal Rolling(Advice advice, string description, string cmdlet, ClusterOperation operation)
-        => Proposals.Require(advice.Commands.OnHealthyCluster(description, cmdlet, operation), !advice.Facts.View.Alarms.Any());
 
     private static Proposal? FinishMemberChange(Advice advice, MemberChangeRecord change)
     {
@@ -161,9 +161,9 @@ internal static class UnfinishedFindings
             { Action: MemberAction.Remove } when listed is null => commands.Remove(member),
             { Action: MemberAction.Repair } when listed is not { IsLearner: false } => commands.Repair(member, change.Address),
             { Action: MemberAction.Set, Address: { } address } when listed is null
-                => commands.Change(member, member with { Address = address }),
+                => Proposals.Change(member, member with { Address = address }),
             { Action: MemberAction.Set, NewName: { } name } when listed?.Name == name
-                => commands.Change(member, member with { Name = name }),
+                => Proposals.Change(member, member with { Name = name }),
             _ => null,
         };
     }

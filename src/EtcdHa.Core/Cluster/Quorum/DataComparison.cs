@@ -43,24 +43,23 @@ internal static class DataComparison
         }
     }
 
-    /// <summary>
-    /// Throws if the members' data differs in a way that a joining member would make worse. A joining member copies the leader's data,
-    /// which may be the wrong data, and then counts toward the majority that decides which data is correct.
-    /// </summary>
-    /// <param name="isReplacement">Whether the member replaces another one. A majority with the same data then stays a majority.</param>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    /// <summary>Compares the data, and throws the error of <see cref="JoinRefusal"/>.</summary>
     public static async Task RequireJoinableAsync(
-        IEtcdClusterClient health, ClusterView view, bool isReplacement, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
-        EtcdDataComparison[] blocking = !view.HasOneVersion ? [] :
-        [
-            .. (await CompareAsync(health, view, cancellationToken))
-                .Where(r => r.State == EtcdDataState.NoMajority || (r.State == EtcdDataState.Inconsistent && !isReplacement)),
-        ];
-        if (blocking.Length > 0)
+        if (view.HasOneVersion && JoinRefusal(view, await CompareAsync(health, view, cancellationToken), isReplacement: false) is { } error)
         {
-            throw ErrorOf(view, blocking);
+            throw error;
         }
+    }
+
+    /// <summary>Returns an error if a joining member could receive data that differs from the majority's; otherwise null.</summary>
+    /// <param name="isReplacement">Whether the member is being repaired. One inconsistent member is then no obstacle.</param>
+    public static EtcdClusterException? JoinRefusal(ClusterView view, IReadOnlyList<EtcdDataComparison> rows, bool isReplacement)
+    {
+        EtcdDataComparison[] blocking =
+            [.. rows.Where(r => r.State == EtcdDataState.NoMajority || (r.State == EtcdDataState.Inconsistent && !isReplacement))];
+        return blocking.Length > 0 ? ErrorOf(view, blocking) : null;
     }
 
     /// <summary>

@@ -32,6 +32,9 @@ internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMem
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 
+    public EtcdClusterException Refusal(EtcdQuorumDecision decision)
+        => new(EtcdError.QuorumAtRisk, Names, decision.Text, decision.Remedy) { Subject = decision };
+
     /// <summary>Finds the members that this planned action affects, and returns their entries from the running cluster's status.</summary>
     public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
         .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();

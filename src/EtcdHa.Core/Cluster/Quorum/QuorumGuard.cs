@@ -180,7 +180,7 @@ internal sealed class QuorumGuard(
         var stop = new Disruption(EtcdQuorumAction.Stop, [.. members.Where(m => view.Hosts.GetValueOrDefault(m.Name)?.All.Count != 0)]);
         EtcdQuorumDecision decision = QuorumRule.Decide(stop, view, TimeSpan.Zero);
         return decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses
-            ? throw QuorumAtRisk(stop, decision)
+            ? throw stop.Refusal(decision)
             : view;
     }
 
@@ -554,7 +554,7 @@ internal sealed class QuorumGuard(
             {
                 if (!settings.MayLoseQuorum)
                 {
-                    throw QuorumAtRisk(disruption, decision);
+                    throw disruption.Refusal(decision);
                 }
 
                 log.Warning($"{disruption.Names}: {decision.Text}. Continuing because -AllowQuorumLoss was specified.");
@@ -583,7 +583,7 @@ internal sealed class QuorumGuard(
             Disruption disruption = await DataComparison.WithDivergentMembersAsync(planned, health, view, cancellationToken);
             if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.Deny } decision)
             {
-                throw QuorumAtRisk(disruption, decision);
+                throw disruption.Refusal(decision);
             }
         }
     }
@@ -678,9 +678,6 @@ internal sealed class QuorumGuard(
             await poll.PauseAsync(PauseOf(poll), cancellationToken);
         }
     }
-
-    private static EtcdClusterException QuorumAtRisk(Disruption disruption, EtcdQuorumDecision decision)
-        => new(EtcdError.QuorumAtRisk, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
 
     private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };

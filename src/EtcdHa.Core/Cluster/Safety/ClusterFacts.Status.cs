@@ -101,6 +101,13 @@ internal sealed partial record ClusterFacts
     public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && !OwnHosts.Any(h => h.Etcd.MayRun)
         && Health.All(h => h.MemberId is null);
 
+    /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
+    public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(CanChange), Topology.Members.Count);
+
+    /// <summary>Whether all members are healthy voters whose hosts can be changed.</summary>
+    public bool IsComplete => HasQuorum && Topology.Members.All(CanChange)
+        && Quorum.Members.All(m => m is { ServingState: EtcdServingState.Serving, Member: not null });
+
     /// <summary>Returns these facts with etcd's answers. The answers of another cluster count as no answer.</summary>
     public ClusterFacts With(ClusterView view)
     {
@@ -138,9 +145,13 @@ internal sealed partial record ClusterFacts
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
 
+    /// <summary>Checks whether all voters except the given member are healthy.</summary>
+    public bool AreOthersHealthy(EtcdMember member)
+        => Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
+
     /// <summary>Checks whether etcd panics on the member's data.</summary>
     public bool IsDamaged(EtcdMember member) => HostOf(member) is { } host && (EtcdLog.ReportsDamage(host.Log)
-        || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host.Stored)));
+        || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host)));
 
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && RoleOf(host) == HostRole.Foreign;
 
@@ -150,4 +161,19 @@ internal sealed partial record ClusterFacts
     /// <summary>Checks whether a member is one of the first members, and has never joined a quorum. It has no data to lose.</summary>
     public bool AwaitsBootstrap(EtcdMember member)
         => (!IsBootstrapped && RespondingClusterId is null) || View.Find(member) is { HasStarted: true, LacksClientUrl: true };
+
+    /// <summary>Applies the quorum rule as if the cluster had been stable for long enough.</summary>
+    public EtcdQuorumDecision Decide(Disruption disruption)
+        => QuorumRule.Decide(disruption with { DivergentMembers = DataComparison.Divergent(Comparison) }, View, TimeSpan.Zero);
+
+    /// <summary>Checks that the quorum guard would wait for nothing but an election before a disruption.</summary>
+    public bool Allows(Disruption disruption) => Decide(disruption) is { IsAllowed: true } or { Reason: EtcdQuorumReason.NoStableLeader };
+
+    public bool CanRestart(EtcdMember member) => View.Find(member) is not { ServingState: EtcdServingState.Serving }
+        || Allows(new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false });
+
+    /// <summary>Applies a check to the members' hosts, and returns the first error. Hosts that are down or foreign are skipped.</summary>
+    public EtcdHostException? HostRefusal(IEnumerable<EtcdMember> members, NextStartRule.Check check) => members.Select(HostOf)
+        .Where(host => host is not null && RoleOf(host) != HostRole.Foreign)
+        .Select(host => check(host!.HostName, Topology, host.Member, host.Etcd)).FirstOrDefault(refusal => refusal is not null);
 }

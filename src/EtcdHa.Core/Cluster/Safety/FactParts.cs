@@ -31,11 +31,20 @@ internal enum FactParts
     /// <summary>The API servers' certificates and the kubeadm-config ConfigMap.</summary>
     ControlPlane = 1 << 8,
 
+    /// <summary>Which of a member's files exist on its host.</summary>
+    Files = 1 << 9,
+
+    /// <summary>The kubelet and the container runtimes of each host.</summary>
+    Kubelet = 1 << 10,
+
+    /// <summary>Whether etcd's log on each host shows damaged data, and the size of an unfinished restore's files.</summary>
+    Restore = 1 << 11,
+
     /// <summary>Everything that a recovery depends on.</summary>
     Diagnosis = Hosts | Quorum | Comparison | UidKeys | DiskSpace | Faults | Peers,
 
     Status = Diagnosis | BackupSchedule | ControlPlane,
 
     /// <summary>The parts that need an SSH login.</summary>
-    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane,
+    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore,
 }

@@ -6,6 +6,8 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -33,6 +35,19 @@ internal sealed partial record InspectedHost(
     public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
 
     public ScheduledBackups? BackupTimer { get; init; }
+
+    public UnitState? KubeletUnit { get; init; }
+
+    public KubeletFacts? Kubelet { get; init; }
+
+    /// <summary>Those of the member's <see cref="RemovalPaths"/> that exist.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    /// <summary>The size of the files that an unfinished restore has written, in bytes. Another attempt replaces them.</summary>
+    public long RestoreBytes { get; init; }
+
+    /// <summary>Whether etcd's log shows that etcd panics on the data.</summary>
+    public bool LogsDamage { get; init; }
 
     /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
     public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
@@ -89,8 +104,6 @@ internal sealed partial record InspectedHost(
     /// <summary>The member ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
     public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
 
-    public StoredData Stored => new(Etcd.DataIds, Restore, IsInstalled);
-
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>
@@ -114,12 +127,16 @@ internal sealed partial record InspectedHost(
         HostQuery<long?> free = If(FactParts.DiskSpace, DataDirectoryState.FreeSpaceQuery(topology));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
         HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
+        HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
+        HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
+        HostQuery<long> restoreBytes = If(FactParts.Restore, RestoreRecord.SizeQuery(topology));
+        HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
         return new("", Read)
         {
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                size, free, holder, timer,
+                size, free, holder, timer, kubelet, files, restoreBytes, damage,
             ],
         };
 
@@ -135,6 +152,11 @@ internal sealed partial record InspectedHost(
                 FreeBytes = answer.Of(free),
                 LockHolder = answer.Of(holder),
                 BackupTimer = answer.Of(timer),
+                KubeletUnit = answer.State.Units[MemberSteps.KubeletUnit],
+                Kubelet = answer.Of(kubelet),
+                Files = answer.Of(files) ?? [],
+                RestoreBytes = answer.Of(restoreBytes),
+                LogsDamage = answer.Of(damage),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null

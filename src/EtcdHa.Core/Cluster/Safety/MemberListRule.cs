@@ -12,6 +12,10 @@ internal static class MemberListRule
     public static EtcdQuorumMember? Find(EtcdQuorum cluster, EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
+    /// <summary>Returns an error if no member returned the member list; otherwise null.</summary>
+    public static EtcdClusterException? Unavailable(EtcdQuorum cluster) => cluster.IsMemberListKnown ? null
+        : new(EtcdError.MemberListUnavailable, cluster.Topology, string.Join("; ", cluster.Problems)) { Subject = cluster };
+
     /// <summary>Describes each other member that is a learner, or that does not have the address that the topology specifies.</summary>
     /// <param name="before">The changed member's definition before the change.</param>
     /// <param name="after">Its definition after the change. After an interruption, the member list may already match this one.</param>

@@ -1,14 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
-
-/// <summary>The etcd data on a host, as far as it decides whether a restore is needed.</summary>
-/// <param name="Ids">The IDs in the write-ahead log; null if the host has no readable data.</param>
-/// <param name="Restore">The record of an unfinished restore on the host, if any.</param>
-/// <param name="IsInstalled">Whether etcd is running on the host or has a manifest.</param>
-internal readonly record struct StoredData(WalMetadata? Ids, RestoreRecord? Restore, bool IsInstalled);
 
 /// <summary>The preconditions of a restore.</summary>
 internal static class RestoreRule
@@ -20,19 +13,38 @@ internal static class RestoreRule
     /// <remarks>
     /// Data that an unfinished restore has put in place counts only after that restore has installed the member.
     /// </remarks>
-    public static T[] Recoverable<T>(EtcdTopology topology, IEnumerable<T> hosts, Func<T, StoredData> dataOf)
+    public static InspectedHost[] Recoverable(EtcdTopology topology, IEnumerable<InspectedHost> hosts)
     {
-        return hosts.Where(host => CanStart(dataOf(host))).GroupBy(host => dataOf(host).Ids!.Value.ClusterId)
-            .FirstOrDefault(group => QuorumRule.IsMajority(group.DistinctBy(host => dataOf(host).Ids).Count(), topology.Members.Count))
+        return hosts.Where(CanStart).GroupBy(host => host.ClusterId)
+            .FirstOrDefault(group => QuorumRule.IsMajority(group.DistinctBy(host => host.Etcd.DataIds).Count(), topology.Members.Count))
             ?.ToArray() ?? [];
 
-        bool CanStart(StoredData data)
-            => data.Ids is not null && (IsRestored(topology, data)
-                ? data is { Restore.HasStarted: true, IsInstalled: true }
-                : data is not { Restore.WasDamaged: true, IsInstalled: false });
+        bool CanStart(InspectedHost host)
+            => host.ClusterId is not null && (IsRestored(topology, host)
+                ? host is { Restore.HasStarted: true, IsInstalled: true }
+                : host is not { Restore.WasDamaged: true, IsInstalled: false });
+    }
+
+    /// <summary>Returns the cluster's hosts on whose data etcd does not panic.</summary>
+    public static IEnumerable<InspectedHost> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !facts.IsDamaged(host.Member));
+
+    /// <summary>Returns an error if the cluster has a quorum, or could regain it without a restore; otherwise null.</summary>
+    /// <param name="intact">The hosts whose data the restore would replace, except those on whose data etcd panics.</param>
+    /// <param name="voters">The number of voters that a survivor's data lists; 0 if it is unknown.</param>
+    public static EtcdClusterException? Refusal(EtcdTopology topology, bool hasQuorum, IEnumerable<InspectedHost> intact, int voters = 0)
+    {
+        if (hasQuorum)
+        {
+            return new(EtcdError.ClusterHasQuorum, topology) { Subject = topology };
+        }
+
+        InspectedHost[] able = Recoverable(topology, intact);
+        return QuorumRule.IsMajority(able.Length, Math.Max(topology.Members.Count, voters))
+            ? new(EtcdError.QuorumRecoverable, string.Join(", ", able.Select(host => host.Member))) { Subject = topology }
+            : null;
     }
 
     /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>
-    public static bool IsRestored(EtcdTopology topology, StoredData data) => data is { Ids: { } ids, Restore: { } restore }
+    public static bool IsRestored(EtcdTopology topology, InspectedHost host) => host is { Etcd.DataIds: { } ids, Restore: { } restore }
         && ids.ClusterId == EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null });
 }

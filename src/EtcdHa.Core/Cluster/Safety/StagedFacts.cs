@@ -20,6 +20,10 @@ internal sealed record StagedFacts(string Path)
 
     public bool HasCaKey { get; init; }
 
+    public string CaPath { get; init; } = "";
+
+    public string CaKeyPath { get; init; } = "";
+
     /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
     public ClusterRecord? Record { get; init; }
 

@@ -25,7 +25,7 @@ internal static class UnfinishedRule
 
         // Ignore an interrupted restore if a quorum of hosts can start without it. For example, hosts that were considered lost may have
         // come back with their data.
-        return RestoreRule.Recoverable(facts.Topology, facts.Hosts, h => h.Stored).Length == 0;
+        return RestoreRule.Recoverable(facts.Topology, facts.Hosts).Length == 0;
     }
 
     /// <summary>

@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
@@ -12,9 +11,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// not be compared with the new ones.
 /// </summary>
 /// <param name="clusterName">The name that the operator typed to confirm.</param>
-/// <param name="backupFolders">Folders whose backups may be the only evidence of the loss.</param>
-internal sealed class AcceptDataLossProcedure(ClusterContext context, string clusterName, IReadOnlyList<string> backupFolders)
-    : Procedure<EtcdMember>(context)
+internal sealed class AcceptDataLossProcedure(ClusterContext context, string clusterName) : Procedure<EtcdMember>(context)
 {
     public override bool WritesStagingFolder => false;
 
@@ -45,32 +42,15 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
     };
 
     /// <returns>A healthy member.</returns>
-    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>MemberListUnavailable</c>,
-    /// <c>DataLossMemberDown</c>, <c>DataLossNotFound</c>.</exception>
-    protected override async Task<EtcdMember> ObserveAsync(CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>.</exception>
+    protected override Task<EtcdMember> ObserveAsync(CancellationToken cancellationToken)
     {
         if (clusterName != Topology.ToString())
         {
             throw new EtcdClusterException(EtcdError.ClusterNameMismatch, clusterName, Topology) { Subject = Topology };
         }
 
-        ClusterView view = await Context.ObserveAsync([], cancellationToken);
-        if (view.Endpoint is not { } endpoint || view.Quorum.ClusterId != Topology.ClusterId)
-        {
-            throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, "the cluster has no quorum") { Subject = Topology };
-        }
-
-        ClusterFacts facts = Context.Guard!.Facts;
-        if (facts.Members.FirstOrDefault(host => !view.IsHealthy(host.Member)) is { } down)
-        {
-            throw new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
-        }
-
-        ClusterHistory history = facts.History.With(backupFolders.SelectMany(BackupFiles.FindIn));
-        IReadOnlyDictionary<EtcdMember, UidKey> keys =
-            await UidKey.ReadAllAsync(Context.Etcd, view.Quorum, Context.Events.Warning, cancellationToken);
-        return history.LossOf(Topology.ClusterId, keys) is not null ? endpoint
-            : throw new EtcdClusterException(EtcdError.DataLossNotFound, Topology) { Subject = Topology };
+        return Task.FromResult(Context.Facts.View.Endpoint!);
     }
 
     private async Task ReplaceUidAsync(EtcdMember endpoint, CancellationToken cancellationToken)

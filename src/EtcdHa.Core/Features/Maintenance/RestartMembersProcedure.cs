@@ -14,7 +14,6 @@ internal sealed class RestartMembersProcedure(ClusterContext context, IReadOnlyL
         [
             new("restart-members", "Restart one member at a time, the leader last, and wait until the cluster is healthy after each")
             {
-                Preconditions = [token => QuorumGuard.RequirePossibleAsync(EtcdQuorumAction.Restart, members, token)],
                 Pending = Change.On(members, "restart etcd"),
                 Apply = token => Context.RollAsync(QuorumGuard, members, RestartAsync, token),
             },

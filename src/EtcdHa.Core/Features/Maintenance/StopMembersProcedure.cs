@@ -16,7 +16,6 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
         [
             new("check-quorum", "Transfer the leadership, and verify that the other members keep the quorum")
             {
-                Preconditions = [token => QuorumGuard.RequirePossibleAsync(Stop, token)],
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(members, token),
             },
             new("stop-members", "Stop the members")

@@ -1,8 +1,5 @@
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
@@ -19,7 +16,7 @@ internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, 
 }
 
 /// <summary>Adds a member to a running cluster.</summary>
-internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newMember) : MembershipProcedure<AddMemberState>(context)
+internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember added) : MembershipProcedure<AddMemberState>(context)
 {
     protected override ProcedurePlan Plan(AddMemberState state)
     {
@@ -34,10 +31,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
             {
                 Preconditions =
                 [
-                    token => state.IsListed ? Task.CompletedTask
-                        : QuorumGuard.RequirePossibleAsync(new Disruption(EtcdQuorumAction.Add, []), token),
                     joining.RequireSafeJoinAsync,
-                    token => state.IsListed ? Task.CompletedTask : joining.RequireJoinableDataAsync(isReplacement: false, token),
                     token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),
                     state.HasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 ],
@@ -54,30 +48,16 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
 
     protected override async Task<AddMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember added = TopologyRules.ValidateMemberOnHost(newMember);
-        MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
-
-        // Check whether the new member is already in the topology, which can happen if an earlier Add-EtcdMember was interrupted.
-        EtcdTopology current = list.Current;
-        bool isInTopology = current.Members.Any(m => m.Name == added.Name);
-        if (isInTopology && list.Find(added) is { IsLearner: false } found)
-        {
-            throw new EtcdClusterException(EtcdError.MemberAlreadyExists, added.Name, Context.Topology) { Subject = found };
-        }
-
-        if (list.Cluster.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
-        {
-            throw new EtcdClusterException(EtcdError.LearnersUnsupported, old.Name, old.Health!.Version) { Subject = old };
-        }
-
-        EtcdMember[] members = isInTopology ? [.. current.Members.Select(m => m.Name == added.Name ? added : m)]
-            : [.. current.Members, added];
-        ClusterMembership joining = For(list.Validated(current with { Members = members }), added);
+        // The topology already has the member if an earlier attempt was interrupted.
+        EtcdMember[] members = Current.Members.Any(m => m.Name == added.Name)
+            ? [.. Current.Members.Select(m => m.Name == added.Name ? added : m)]
+            : [.. Current.Members, added];
+        ClusterMembership joining = For(Validated(Current with { Members = members }), added);
         await joining.RequireNotForeignAsync(cancellationToken);
-        bool isListed = list.Find(added) is not null;
-        return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), list.Cluster.Members.Count)
+        bool isListed = Listed(added) is not null;
+        return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), Context.Facts.Quorum.Members.Count)
         {
-            IsResumed = list.Find(added) is { HasStarted: true }
+            IsResumed = Listed(added) is { HasStarted: true }
                 || (isListed && await joining.IsRecordedAsync(RecordOf(added), cancellationToken)),
         };
     }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -71,9 +71,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         RequireVersionAsync(cancellationToken));
 
     /// <inheritdoc cref="DataComparison.RequireJoinableAsync"/>
-    public async Task RequireJoinableDataAsync(bool isReplacement, CancellationToken cancellationToken)
-        => await DataComparison.RequireJoinableAsync(
-            context.Etcd, await context.ObserveAsync([], cancellationToken), isReplacement, cancellationToken);
+    public async Task RequireJoinableDataAsync(CancellationToken cancellationToken)
+        => await DataComparison.RequireJoinableAsync(context.Etcd, await context.ObserveAsync([], cancellationToken), cancellationToken);
 
     /// <summary>
     /// Checks that the member can be installed on its host. Computes the installation plan without running it, and reports any problem that
@@ -109,14 +108,6 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 await context.Hosts.OpenAsync(other, token), other, [(Member, Member.EffectivePeerPort(Topology))], token),
             cancellationToken);
     }
-
-    public Task RequireSafeRemovalAsync(CancellationToken cancellationToken)
-        => _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
-
-    /// <summary>Checks that the cluster would keep its quorum if the member were removed.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>.</exception>
-    public Task RequireQuorumWithoutAsync(CancellationToken cancellationToken)
-        => _quorumGuard.RequirePossibleAsync(Removal, cancellationToken);
 
     /// <summary>Waits until the member is healthy.</summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
@@ -241,7 +232,6 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// stop in time.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
-        KubeletOptions options = KubeletOptions.Of(Topology, Member);
         if (context.Hosts.IsForeign(Member))
         {
             context.Events.Warning($"The host {context.Hosts.NameOf(Member)} was not changed, because it now belongs to another cluster.");
@@ -267,12 +257,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             // Before moving the former member's data aside, check that no current member uses that data. Another command may have added the
             // member again, or the former member's IP address may now belong to the host of a current member.
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
-            if (!now.IsMemberListKnown)
+            if (MemberListRule.Unavailable(now) is { } unavailable)
             {
-                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems))
-                {
-                    Subject = now,
-                };
+                throw unavailable;
             }
 
             if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
@@ -280,9 +267,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, still.Name) { Subject = still };
             }
 
-            MemberState state = await session.QueryAsync(MemberState.Query(Topology, Member, options), cancellationToken);
+            InspectedHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, state, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isForGood);
         }
         catch (EtcdSshException e)
         {

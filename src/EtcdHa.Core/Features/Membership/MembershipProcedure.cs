@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -20,7 +21,33 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// <summary>How long to wait for a joining member to catch up with the cluster.</summary>
     public TimeSpan CatchUpTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>The topology before the change, with the ID that the running cluster reports.</summary>
+    protected EtcdTopology Current => Context.Topology with { ClusterId = Context.Facts.Quorum.ClusterId };
+
     protected static string SizeOf(EtcdTopology topology) => $"{topology.Members.Count} members, quorum {(topology.Members.Count / 2) + 1}";
+
+    /// <summary>Returns the member's entry in the member list before the change; null if it has none.</summary>
+    protected EtcdQuorumMember? Listed(EtcdMember member) => MemberListRule.Find(Context.Facts.Quorum, member);
+
+    /// <summary>Returns the validated topology in which one member is replaced.</summary>
+    protected EtcdTopology Replaced(EtcdMember before, EtcdMember after) => Validated(Current with
+    {
+        CaKeyHost = Current.HoldsCaKey(before) ? after.Name : Current.CaKeyHost,
+        Members = [.. Current.Members.Select(m => m == before ? after : m)],
+    });
+
+    /// <summary>Validates the desired topology and reports its warnings. Also checks that the staged CA is valid.</summary>
+    protected EtcdTopology Validated(EtcdTopology desired)
+    {
+        Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
+        ValidatedTopology validated = TopologyRules.Validate(desired);
+        foreach (string warning in validated.Warnings)
+        {
+            Context.Events.Warning(warning);
+        }
+
+        return validated.Topology;
+    }
 
     /// <summary>Returns the helper object that checks and changes the cluster membership of one member.</summary>
     protected ClusterMembership For(EtcdTopology topology, EtcdMember member)

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Certificates;
@@ -16,7 +17,7 @@ namespace EtcdHa.Core.Features.Membership;
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
 /// <summary>Moves a member to another IP address of the same host. The member keeps its data and restarts once.</summary>
-internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember member, string address)
+internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRequest request)
     : MembershipProcedure<MoveMemberState>(context)
 {
     private static readonly string[] Certificates = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
@@ -24,6 +25,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
     protected override ProcedurePlan Plan(MoveMemberState state)
     {
         ClusterMembership moved = state.Moved;
+        EtcdMember member = request.Member;
         EtcdMember old = state.Before.Members.First(m => m.Name == member.Name);
         (string oldUrl, string newUrl) = (member.ClientUrl(Context.Topology), moved.Member.ClientUrl(moved.Topology));
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
@@ -48,7 +50,6 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
             }.When(!state.IsAnnounced),
             new Phase("update-peer-url", "Update the member's peer URL in etcd's member list")
             {
-                Preconditions = [token => quorumGuard.RequirePossibleAsync(restart, token)],
                 Pending = Change.OnCluster($"set the peer URL of {member} to {moved.Member.PeerUrl(moved.Topology)}"),
                 Apply = token => quorumGuard.ChangeMembersAsync(peerUrl, restart, token),
             }.When(!state.IsAnnounced),
@@ -61,14 +62,13 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
 
     protected override async Task<MoveMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember moved = member.At(TopologyRules.ValidateMemberOnHost(member with { Address = address }).Address);
-        MemberList list = await MemberList.ReadAsync(Context, member, moved, cancellationToken);
-        EtcdQuorumMember found = list.Voter(member, moved);
-        EtcdTopology desired = list.With(member, moved);
+        EtcdMember member = request.Member;
+        EtcdMember moved = request.Changed;
+        EtcdTopology desired = Replaced(member, moved);
         await Context.Hosts.RedirectAsync(member, moved);
-        bool isAnnounced = member.ClientUrl(list.Current) != moved.ClientUrl(desired) && found.PeerUrls.Contains(moved.PeerUrl(desired));
         ClusterMembership kept = await For(desired, moved).KeepManifestAsync(member, isResumed: false, cancellationToken);
-        return new(kept, found.Id!, list.Current.WithSans([member], [moved.Address]), isAnnounced);
+        string id = request.EntryIn(Context.Facts.Quorum)!.Id!;
+        return new(kept, id, Current.WithSans([member], [moved.Address]), request.IsAnnounced(Context.Facts));
     }
 
     private async Task RenewAsync(EtcdTopology before, EtcdMember old, bool isCheck, CancellationToken cancellationToken)
@@ -79,7 +79,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
             throw new EtcdCertificateException(
-                EtcdError.CaKeyMissing, Context.Staging.CaKeyPath, member.Name, string.Join(", ", Certificates));
+                EtcdError.CaKeyMissing, Context.Staging.CaKeyPath, old.Name, string.Join(", ", Certificates));
         }
 
         await renewal.RenewAllAsync(isCheck ? [] : due, _ => { }, cancellationToken);

@@ -29,10 +29,9 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"
                 + (HasCaKey ? "; after the removal, no member's host has the CA's private key" : ""),
         [
-            RecordChange(new(MemberAction.Remove, member.Name)) with { Preconditions = [leaving.RequireSafeRemovalAsync] },
+            RecordChange(new(MemberAction.Remove, member.Name)),
             new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it from the cluster")
             {
-                Preconditions = [leaving.RequireQuorumWithoutAsync],
                 Pending = [.. Change.On(member, "stop etcd"), .. Change.OnCluster($"remove member {state.Id}")],
                 Apply = token => leaving.RemoveGracefullyAsync(state.Id!, token),
                 IsPointOfNoReturn = true,
@@ -42,21 +41,13 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
         ]);
     }
 
-    protected override async Task<RemoveMemberState> ObserveAsync(CancellationToken cancellationToken)
+    protected override Task<RemoveMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        MemberList list = await MemberList.ReadAsync(Context, member, member, cancellationToken);
-        EtcdTopology desired = list.Current with
+        EtcdTopology desired = Current with
         {
-            CaKeyHost = HasCaKey ? EtcdTopology.NoCaKeyHost : list.Current.CaKeyHost,
-            Members = [.. list.Current.Members.Where(m => m.Name != member.Name)],
+            CaKeyHost = HasCaKey ? EtcdTopology.NoCaKeyHost : Current.CaKeyHost,
+            Members = [.. Current.Members.Where(m => m.Name != member.Name)],
         };
-        if (desired.Members.Count == 0)
-        {
-            throw new EtcdClusterException(EtcdError.LastMemberNotRemovable, member.Name) { Subject = member };
-        }
-
-        return HasCaKey && !File.Exists(Context.Staging.CaKeyPath)
-            ? throw new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, member.Name, Context.Staging.CaKeyPath) { Subject = member }
-            : new(For(list.Current, member), list.Find(member)?.Id, desired);
+        return Task.FromResult(new RemoveMemberState(For(Current, member), Listed(member)?.Id, desired));
     }
 }

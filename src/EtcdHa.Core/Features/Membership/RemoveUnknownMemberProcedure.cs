@@ -21,7 +21,6 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         [
             new("remove-member", "Remove the member. Its host is not changed")
             {
-                Preconditions = [token => QuorumGuard.RequirePossibleAsync(Removal, token)],
                 Pending = Change.OnCluster($"remove member {id}"),
                 Apply = token => RemoveAsync(other, token),
                 IsPointOfNoReturn = true,
@@ -29,20 +28,7 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         ]);
     }
 
-    protected override async Task<EtcdQuorum> ObserveAsync(CancellationToken cancellationToken)
-    {
-        MemberList list = await MemberList.ReadAsync(Context, cancellationToken);
-        EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
-            ?? throw new EtcdClusterException(EtcdError.MemberIdNotFound, id) { Subject = list.Cluster };
-
-        // Removal by member ID is meant for members that the topology does not list. Refuse it for a listed member, even if the topology
-        // has an outdated address for that member. If two entries in etcd's member list match the same topology member, allow removing the
-        // second entry.
-        return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
-            && (ClusterView.IsHealthy(other) || list.Find(own) == other)
-            ? throw new EtcdClusterException(EtcdError.MemberIdInTopology, id, own) { Subject = own }
-            : list.Cluster;
-    }
+    protected override Task<EtcdQuorum> ObserveAsync(CancellationToken cancellationToken) => Task.FromResult(Context.Facts.Quorum);
 
     private async Task RemoveAsync(EtcdQuorumMember other, CancellationToken cancellationToken)
     {

@@ -1,11 +1,10 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>Renames a member, with one restart. The member keeps its ID, address and data.</summary>
-internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember member, string newName)
+internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember member, EtcdMember renamed)
     : MembershipProcedure<ClusterMembership>(context)
 {
     protected override ProcedurePlan Plan(ClusterMembership state) => new(
@@ -13,8 +12,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
         [
             RecordChange(new(MemberAction.Set, member.Name, NewName: state.Member.Name)) with
             {
-                Preconditions =
-                    [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumAction.Restart, [member], token)],
+                Preconditions = [state.RequireInstallableAsync],
             },
             .. state.Install(catchUp: null),
             new Phase("delete-old-files", "Delete the files for the member's old name from the staging folder")
@@ -27,10 +25,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
 
     protected override async Task<ClusterMembership> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember renamed = TopologyRules.ValidateMember(member with { Name = newName });
-        MemberList list = await MemberList.ReadAsync(Context, member, member, cancellationToken);
-        list.Voter(member, renamed);
-        EtcdTopology desired = list.With(member, renamed);
+        EtcdTopology desired = Replaced(member, renamed);
         await Context.Hosts.RedirectAsync(member, renamed);
         return await For(desired, renamed).KeepManifestAsync(member, isResumed: false, cancellationToken);
     }

@@ -1,8 +1,7 @@
-using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
@@ -36,18 +35,12 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
 /// <summary>
 /// Repairs a member by removing it from the cluster and adding it again. The member then gets its data from the other members.
 /// </summary>
-internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RepairMemberState>(context)
+internal sealed class RepairMemberProcedure(ClusterContext context, RepairMemberRequest request)
+    : MembershipProcedure<RepairMemberState>(context)
 {
-    /// <summary>The IP address of the new host that the repaired member moves to; null if the member stays on its current host.</summary>
-    public string? Address { get; init; }
-
-    /// <summary>
-    /// The SSH target of the host that runs the member after the repair. If null, EtcdHa uses the member's previous SSH settings, and
-    /// connects to the new <see cref="Address"/> if one is set.
-    /// </summary>
-    public EtcdSshTarget? SshTarget { get; init; }
-
     public bool SkipSnapshot { get; init; }
+
+    private EtcdMember Member => request.Member;
 
     protected override ProcedurePlan Plan(RepairMemberState state)
     {
@@ -56,9 +49,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         string newUrl = joining.Member.ClientUrl(joining.Topology);
         Phase[] replace =
         [
-            new Phase("remove-member", $"Remove {member} from the cluster")
+            new Phase("remove-member", $"Remove {Member} from the cluster")
             {
-                Preconditions = [removed.RequireSafeRemovalAsync, removed.RequireQuorumWithoutAsync],
                 Pending = Change.OnCluster($"remove member {state.Listed?.Id}"),
                 Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: state.DataFault is null, token),
                 IsPointOfNoReturn = true,
@@ -75,78 +67,55 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         return new(Summary(state),
         [
             // Save a snapshot before the repair. Until the repaired member is a voter again, one more failure may cause a quorum loss.
-            SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
+            SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, Member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
-            RecordChange(RecordOf(joining.Member)) with
+            RecordChange(request.Record) with
             {
-                Preconditions = state.IsStarted ? [] :
-                [
-                    joining.RequireSafeJoinAsync, joining.RequireSameCaAsync,
-                    token => joining.RequireJoinableDataAsync(isReplacement: true, token),
-                ],
+                Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync],
             },
             .. state.IsStarted ? [] : replace,
             .. Join(joining, state.IsStarted),
             .. Finish(
                 joining, joining.Topology, EtcdMembershipStatus.Replaced,
-                newUrl == member.ClientUrl(leaving.Topology) ? null
-                    : $"{member} now serves clients at {newUrl}. " + (Topology.ControlPlaneHosts().Count > 0
+                newUrl == Member.ClientUrl(leaving.Topology) ? null
+                    : $"{Member} now serves clients at {newUrl}. " + (Topology.ControlPlaneHosts().Count > 0
                         ? $"To update the API servers, run: {CommandText.For(Context.Topology, "Update-EtcdExternalConfig")}"
                         : "If API servers use this cluster, add their hosts to the topology with Copy-EtcdClientFiles, "
                             + "and then run Update-EtcdExternalConfig."),
-                !state.ChangesHost || !leaving.Topology.HoldsCaKey(member) ? null
-                    : $"The old host of {member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
+                !state.ChangesHost || !leaving.Topology.HoldsCaKey(Member) ? null
+                    : $"The old host of {Member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
                         + "or in a renamed directory beside it. Delete the key before the host is reused."),
         ])
         {
             Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true),
-            DataLoss = $"none, unless {member} has data that the other members have lost.",
-            Downtime = $"none, unless another member fails before {member} has joined again.",
+            DataLoss = $"none, unless {Member} has data that the other members have lost.",
+            Downtime = $"none, unless another member fails before {Member} has joined again.",
             Lock = joining.LockAsync,
         };
     }
 
     protected override async Task<RepairMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdMember repaired = Repaired();
-        MemberList list = await MemberList.ReadAsync(Context, member, repaired, cancellationToken);
-        EtcdTopology desired = repaired == member ? list.Current : list.With(member, repaired);
-        (EtcdQuorumMember? old, EtcdQuorumMember? there) = (list.Find(member), list.Find(repaired));
-        if (there is not null && there != old && (old is not null || (there.Name != member.Name && there.HasStarted)))
+        EtcdMember repaired = request.Repaired;
+        Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
+        EtcdTopology desired = repaired == Member ? Current : Replaced(Member, repaired);
+        if (!request.ChangesHost)
         {
-            throw list.Differs($"{there.Name} is at {repaired.Address}");
-        }
-
-        if (repaired.Address == member.Address)
-        {
-            await Context.Hosts.RedirectAsync(member, repaired);
+            await Context.Hosts.RedirectAsync(Member, repaired);
         }
 
         ClusterMembership joining = For(desired, repaired);
-        bool isRecorded = await joining.IsRecordedAsync(RecordOf(repaired), cancellationToken);
-
-        // Refuse to repair a healthy member, unless its data was deleted or differs from the data of the other members. Another exception
-        // is a member whose earlier repair was interrupted after it became a voter; the remaining steps of that repair must still run.
-        bool isHealthy = old is { ServingState: EtcdServingState.Serving };
-        string? dataFault = isHealthy ? await DataFaultAsync(cancellationToken) : null;
-        if (isHealthy && dataFault is null && !(isRecorded && there == old))
-        {
-            throw new EtcdClusterException(EtcdError.MemberAlreadyHealthy, member.Name) { Subject = old };
-        }
-
+        bool isRecorded = await joining.IsRecordedAsync(request.Record, cancellationToken);
         await joining.RequireNotForeignAsync(cancellationToken);
         await joining.KeepManifestAsync(joining.Member, isRecorded, cancellationToken);
-        return new(For(list.Current, member), joining, old ?? there)
+        return new(For(Current, Member), joining, Listed(Member) ?? Listed(repaired))
         {
-            DataFault = dataFault,
-            HasPassedPreflight = isRecorded && there is { IsLearner: true },
-            IsStarted = there is not null && ClusterView.IsHealthy(there) && dataFault is null,
+            DataFault = request.DataFault(Context.Facts),
+            HasPassedPreflight = isRecorded && Listed(repaired) is { IsLearner: true },
+            IsStarted = request.IsStarted(Context.Facts),
             WithoutCertificates = await CertificateReissue.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
     }
-
-    private MemberChangeRecord RecordOf(EtcdMember repaired)
-        => new(MemberAction.Repair, member.Name, repaired.Address == member.Address ? null : repaired.Address);
 
     private string Summary(RepairMemberState state)
     {
@@ -156,25 +125,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             : state.Listed is null ? "the member is missing from etcd's member list"
             : state.DataFault is { } fault ? fault
             : state.Listed.Reason;
-        return $"Replace member {member} ({why}): remove the member from the cluster and add it again{where}. "
+        return $"Replace member {Member} ({why}): remove the member from the cluster and add it again{where}. "
             + "Its data directory is renamed, not deleted";
-    }
-
-    // Returns the member as it will be configured after the repair.
-    private EtcdMember Repaired()
-    {
-        EtcdMember repaired = Address is null ? member : member.OnHost(Address);
-        return repaired with { SshTarget = SshTarget ?? repaired.SshTarget };
-    }
-
-    private async Task<string?> DataFaultAsync(CancellationToken cancellationToken)
-    {
-        ClusterView view = await Context.ObserveAsync([member], cancellationToken);
-        return NextStartRule.RunsWithDeletedData(Topology, member, view.Hosts.GetValueOrDefault(member.Name))
-                ? "the member's database or write-ahead log was deleted"
-            : (await DataComparison.CompareAsync(Context.Etcd, view, cancellationToken))
-                .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Inconsistent)
-                ? "the member's data differs from the data of the other members"
-            : null;
     }
 }

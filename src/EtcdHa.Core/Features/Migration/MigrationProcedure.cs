@@ -118,7 +118,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         [
             token => Context.With(Topologies.With(state.Listed)).NewQuorumGuard()
                 .RequirePossibleAsync(new Disruption(EtcdQuorumAction.Add, []), token),
-            token => For(Topologies.Combined, Topologies.New[0]).RequireJoinableDataAsync(isReplacement: false, token),
+            token => For(Topologies.Combined, Topologies.New[0]).RequireJoinableDataAsync(token),
         ];
         IEnumerable<EtcdMember> pending = Topologies.New.Where(m => state.EntryOf(m) is not { IsLearner: false });
         foreach (EtcdMember member in pending.OrderBy(m => !state.IsListed(m)))
@@ -158,7 +158,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
                 Pending = [.. state.OldHosts.SelectMany(host => Change.On(host.Member, host.ClearAction))],
                 Apply = async token =>
                 {
-                    EtcdQuorum cluster = (await MemberList.ReadAsync(Context.With(Topologies.Destination), token)).Cluster;
+                    EtcdQuorum cluster = await Context.With(Topologies.Destination).ReadMemberListAsync(token);
                     await Task.WhenAll(state.OldHosts.Select(host => host.ClearAsync(cluster, token)));
                 },
             },

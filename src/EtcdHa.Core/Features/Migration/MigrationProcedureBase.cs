@@ -37,7 +37,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
 
     protected override async Task<MigrationState> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdQuorum cluster = (await MemberList.ReadAsync(Combined, cancellationToken)).Cluster;
+        EtcdQuorum cluster = await Combined.ReadMemberListAsync(cancellationToken);
         if (Topologies.Mismatch(cluster, CommandText.Refresh(Context.Topology, Context.StagingPath)) is { } mismatch)
         {
             throw mismatch;

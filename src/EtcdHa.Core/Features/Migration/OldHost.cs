@@ -1,6 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
@@ -83,10 +83,9 @@ internal sealed record OldHost(ClusterContext Context, EtcdMember Member, HostSe
                 """, cancellationToken);
         }
 
-        MemberState state = await Session.QueryAsync(
-            MemberState.Query(Topology, Member, KubeletOptions.Of(Topology, Member)), cancellationToken);
+        InspectedHost host = await MemberRemover.InspectAsync(Session, Topology, Member, cancellationToken);
         await MemberRemover.RemoveAsync(
-            Session, Topology, state, Context.Settings.StopTimeout, Context.Log, cancellationToken, onlyData: true);
+            Session, Topology, host, Context.Settings.StopTimeout, Context.Log, cancellationToken, onlyData: true);
     }
 
     // The unit counts only if etcd is its main process. Otherwise, the unit could be a container runtime or a process supervisor.

@@ -61,7 +61,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
         // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
-        Task<IReadOnlyDictionary<string, RestoreHost>> hosts = ObserveHostsAsync(cancellationToken);
+        Task<IReadOnlyDictionary<string, InspectedHost>> hosts = ObserveHostsAsync(cancellationToken);
         await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.KeepsOnlySurvivor
@@ -74,12 +74,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
-        if (!state.Hosts.Values.Any(host => host.Mark?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
+        if (!state.Hosts.Values.Any(host => host.Restore?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
         {
             origin.RequireAllowed();
         }
 
-        await quorumGuard.RequireAsync(state.Members, NextStartRule.WithNewManifest, cancellationToken);
         if (!QuorumRule.IsMajority(state.Members.Length, desired.Members.Count))
         {
             string names = string.Join(", ", state.Missing.AsEnumerable());
@@ -142,7 +141,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(
             state, state.Pending,
             (_, target, restorer, token)
-                => restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, state.Hosts[target.Member.Name].IsDamaged, token),
+                => restorer.MarkAsync(
+                    IdOf(state.Source, state.Desired), revisions, RestoreState.IsDamaged(state.Hosts[target.Member.Name]), token),
             cancellationToken);
 
         // The record of the old ID identifies a host that misses the restore.
@@ -332,7 +332,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
         // The mark is written before the members start. If none of them could run yet, this command has started the cluster itself.
         bool hadStarted = state.Pending.Length == 0
-            && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].Stored.IsInstalled);
+            && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].IsInstalled);
         bool lackedKey = state.Source.Content?.ClusterUid != restored.ClusterUid;
         long written = hadStarted && position?.Revision is { } old
             ? _verifiedRevision - old - (_verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0) - (lackedKey ? 1 : 0)
@@ -404,7 +404,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreRecord[] marks =
         [
-            .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreRecord>()
+            .. state.Hosts.Values.Select(host => host.Restore).OfType<RestoreRecord>()
                 .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token, uid))),
         ];
         if (marks.Length == 0)
@@ -460,10 +460,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    private async Task<IReadOnlyDictionary<string, RestoreHost>> ObserveHostsAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, InspectedHost>> ObserveHostsAsync(CancellationToken cancellationToken)
     {
+        const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore;
         EtcdTopology topology = context.Topology;
-        var found = new ConcurrentDictionary<string, RestoreHost>(StringComparer.Ordinal);
+        var found = new ConcurrentDictionary<string, InspectedHost>(StringComparer.Ordinal);
         var silent = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await context.With(context.Events with { HostFailed = (member, error) => silent[member.Name] = error.Message }).ForEachHostAsync(
             topology.Members,
@@ -471,7 +472,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             {
                 context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
-                found[member.Name] = await session.QueryAsync(RestoreHost.Query(topology, member), token);
+                found[member.Name] = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
             },
             cancellationToken);
         string[] unnamed = [.. silent.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
@@ -486,7 +487,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
         await Checks.RequireQuorumLostAsync(now, cancellationToken);
-        EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
+        EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
+            is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
         if (running.Length > 0)
         {
             // The guard cannot confirm the state of lost members if they are the majority. The operator has confirmed it instead.
@@ -498,8 +500,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private async Task StopAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken, bool isHealthy = false)
     {
-        MemberState state = await session.QueryAsync(MemberState.Query(target.Topology, target.Member, target.Kubelet), cancellationToken);
-        await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
+        InspectedHost host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
+        await MemberRemover.StopAsync(
+            session, target.Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
     }
 
     // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
@@ -537,7 +540,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         KeptManifest?[] found = await Task.WhenAll(state.Members.Select(member => KeptManifests.ForIdentityAsync(
             context.With(state.Desired), member, member,
-            pod => pod.Settings.GetValueOrDefault("name") == member.Name && (state.Hosts[member.Name].Mark is not null
+            pod => pod.Settings.GetValueOrDefault("name") == member.Name && (state.Hosts[member.Name].Restore is not null
                 || pod.Settings.GetValueOrDefault(MemberArguments.InitialClusterToken) == context.Topology.InitialClusterToken),
             cancellationToken)));
         Dictionary<string, KeptManifest> kept =

@@ -20,7 +20,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         {
             return (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
         }
-        catch (EtcdCertificateException) when (state.Hosts.Values.All(host => !host.State.IsRunning))
+        catch (EtcdCertificateException) when (state.Hosts.Values.All(host => host.Etcd.Own.Count == 0))
         {
             return null;
         }
@@ -32,20 +32,13 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);
-        if (now?.HasQuorum == true)
-        {
-            throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
-        }
 
-        // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
-        // restore is not needed. An interrupted rollback has stopped the members on purpose.
-        EtcdMember[] able = RestoreRule.Recoverable(
-            context.Topology, state.ToStop.Where(m => !state.IsRestored(m) && !state.Hosts[m.Name].IsDamaged),
-            m => state.Hosts[m.Name].Stored);
-        if (QuorumRule.IsMajority(able.Length, Math.Max(context.Topology.Members.Count, state.SurvivorVoters))
-            && !(request.RollsBack && state.IsResumed))
+        // An interrupted rollback has stopped the members on purpose.
+        IEnumerable<InspectedHost> intact = request.RollsBack && state.IsResumed ? []
+            : state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !RestoreState.IsDamaged(host));
+        if (RestoreRule.Refusal(context.Topology, now?.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
         {
-            throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
+            throw refusal;
         }
     }
 
@@ -70,23 +63,23 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
 
         foreach (EtcdMember member in state.Pending)
         {
-            (RestoreHost host, string name) = (state.Hosts[member.Name], context.Hosts.NameOf(member));
+            (InspectedHost host, string name) = (state.Hosts[member.Name], context.Hosts.NameOf(member));
             long quota = EtcdQuota.Of(state.Desired, member);
             if (state.DatabaseSize >= Math.Max(quota, state.KeptQuota(member) ?? 0))
             {
                 throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, member, state.DatabaseSize, quota) { Subject = member };
             }
 
-            RestoreTool.Require(host.Kubelet, state.Desired, member, name, request.MayKeepRevision);
+            RestoreTool.Require(host.Kubelet!, state.Desired, member, name, request.MayKeepRevision);
 
             // The survivor's snapshot is a hard link to its database.
             long needed = ((member == state.Source.Survivor ? 1 : 2) * state.DatabaseSize) + LogBytes;
-            RequireSpace(name, state.Desired.DataDirectory, needed, host.FreeBytes);
+            RequireSpace(name, state.Desired.DataDirectory, needed, host.FreeBytes + host.RestoreBytes);
         }
 
         if (state.IsLive || state.Source.Survivor is not null)
         {
-            long needed = state.IsLive ? state.Hosts.Values.Max(host => host.DatabaseFileSize) ?? 0 : state.DatabaseSize;
+            long needed = state.IsLive ? state.Hosts.Values.Max(host => host.DatabaseSize) ?? 0 : state.DatabaseSize;
             RequireSpace("workstation", context.StagingPath, needed, FreeBytes(context.StagingPath));
         }
     }

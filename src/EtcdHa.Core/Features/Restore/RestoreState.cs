@@ -1,68 +1,16 @@
-using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Features.Uninstall;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Restore;
-
-/// <summary>
-/// What a restore found on one member's host: the existing etcd data, the member's files, and the progress record of an interrupted
-/// restore, if there is one.
-/// </summary>
-internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark, MemberState State, KubeletFacts Kubelet)
-{
-    /// <summary>The bytes that a restore can use in the data directory, including those of an earlier attempt; null if unknown.</summary>
-    public long? FreeBytes { get; init; }
-
-    /// <summary>The size of the member's database file in bytes; null if there is none.</summary>
-    public long? DatabaseFileSize { get; init; }
-
-    /// <summary>Whether etcd panics on the host's data.</summary>
-    public bool IsDamaged { get; init; }
-
-    public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
-
-    public StoredData Stored => new(
-        Data.Metadata, Mark, State.IsRunning || State.Found.Intersect([State.Paths.Manifest, MemberSteps.StoppedManifestPath]).Any());
-
-    public static HostQuery<RestoreHost> Query(EtcdTopology topology, EtcdMember member)
-    {
-        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-        HostQuery<RestoreRecord?> mark = RestoreRecord.Query(topology);
-        HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
-        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
-        HostQuery<bool> damage = EtcdLog.DamageQuery(topology, member);
-        string space = PreflightFunctions.Nearest + $$"""
-            folder={{PosixShell.Quote(RestoreRecord.Folder(topology))}} used=0
-            if [ -f "$folder/mark" ]; then used=$(du -sk -- "$folder" | cut -f1); fi
-            if free=$(stat -f -c '%a * %S' -- "$(nearest "$folder")"); then printf 'restore-space|%s\n' "$(($free + used * 1024))"; fi
-            """.ReplaceLineEndings("\n");
-        return new(space, answer => new(answer.Of(data), answer.Of(mark), answer.Of(state), answer.Of(KubeletFacts.Query))
-        {
-            FreeBytes = long.TryParse(answer.Value("restore-space"), CultureInfo.InvariantCulture, out long free) ? free : null,
-            DatabaseFileSize = answer.Of(size),
-            IsDamaged = answer.Of(damage) || (answer.Of(mark) is { WasDamaged: true } && !answer.Of(state).IsRunning),
-        })
-        {
-            Needs = [data, mark, state, size, damage, KubeletFacts.Query],
-        };
-    }
-}
 
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
 /// <param name="Desired">The topology of the restored cluster. It has a new initial-cluster-token and a new cluster ID. If an interrupted
 /// restore is resumed, the token and the ID from the interrupted attempt are reused.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(
-    EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, RestoreHost> Hosts)
+    EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
 {
     /// <summary>Whether the restore rolls back a cluster that has a quorum.</summary>
     public bool IsLive { get; init; }
@@ -111,6 +59,9 @@ internal sealed record RestoreState(
         ? EtcdQuota.Parse(EtcdPod.Parse(kept.Text)?.Settings.GetValueOrDefault(EtcdQuota.Flag))
         : null;
 
+    /// <summary>Checks whether etcd panics on a host's data. The log that shows this is deleted when the member stops.</summary>
+    public static bool IsDamaged(InspectedHost host) => host.LogsDamage || host is { Restore.WasDamaged: true, Etcd.Own.Count: 0 };
+
     public bool IsRestored(EtcdMember member)
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
@@ -119,5 +70,5 @@ internal sealed record RestoreState(
     /// record of a different restore.
     /// </summary>
     public RestoreRecord? MarkOf(EtcdMember member)
-        => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
+        => Hosts.GetValueOrDefault(member.Name)?.Restore is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
 }

@@ -50,10 +50,12 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         SshAccess ssh = new(connections.CreateConnector(_ => connector), targets);
         await using ClusterHosts hosts = new(ssh.Connector, member => targets.Resolve(member, topology));
         EtcdRoute route = topology.ThroughSsh ? EtcdRoute.Ssh : options.Route;
-        ClusterFactsReader reader = new(topology, stagingPath, hosts, () => NewClient(route), clock)
+        await using EtcdClusterClient etcd = NewClient(route);
+        await using EtcdClusterClient tunneled = NewClient(EtcdRoute.Ssh);
+        ClusterFactsReader reader = new(topology, stagingPath, hosts, etcd, clock)
         {
             Limits = options.Limits,
-            NewTunneledClient = () => NewClient(EtcdRoute.Ssh),
+            PeerClients = (etcd, tunneled),
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Limits.Cluster * 0.9);

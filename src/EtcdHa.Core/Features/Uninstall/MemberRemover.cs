@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
@@ -15,6 +16,17 @@ internal static class MemberRemover
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>Inspects a host for <see cref="RemoveAsync"/> and <see cref="StopAsync"/>.</summary>
+    public static Task<InspectedHost> InspectAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+        => session.QueryAsync(InspectedHost.Query(topology, member, FactParts.Hosts | FactParts.Files), cancellationToken);
+
+    /// <summary>Checks whether a host has anything of its member to uninstall.</summary>
+    public static bool IsPresent(EtcdTopology topology, InspectedHost host) => host.Etcd.Own.Count > 0 || host.Files.Count > 0
+        || host.KubeletUnit!.Arguments.Contains(RemovalPaths.Of(topology, host.Member).KubeletArgument);
+
+    public static bool HasBackupTimer(InspectedHost host) => host.Files.Intersect(BackupUnits.Paths).Any();
+
     /// <summary>
     /// Stops etcd on a member's host, and renames the member's data directory, certificates and kubelet configuration instead of deleting
     /// them.
@@ -25,26 +37,26 @@ internal static class MemberRemover
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time. The manifest was put back, and no other file
     /// was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
-        HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
-        bool onlyData = false)
+        HostSession session, EtcdTopology topology, InspectedHost host, TimeSpan wait, OperationLog log,
+        CancellationToken cancellationToken, bool onlyData = false)
     {
-        RemovalPaths paths = state.Paths;
-        List<EtcdStepResult> steps = [.. await StopAsync(session, state, wait, log, cancellationToken)];
-        if (state.IsPresent)
+        RemovalPaths paths = RemovalPaths.Of(topology, host.Member);
+        List<EtcdStepResult> steps = [.. await StopAsync(session, topology, host, wait, log, cancellationToken)];
+        if (IsPresent(topology, host))
         {
             log.Verbose($"{session.HostName}: moving {(onlyData ? "" : "the kubelet's drop-in, certificates and ")}data aside");
             string script = MoveAsideScript.Functions + MoveAsideScript.ArchiveStoppedManifest
-                + (onlyData ? $"data_aside {PosixShell.Join(paths.Data, paths.Log)}\n" : RemainingFilesScript(paths, state.Kubelet))
-                + (state.HasBackupTimer && !onlyData ? BackupUnits.Remove : "");
+                + (onlyData ? $"data_aside {PosixShell.Join(paths.Data, paths.Log)}\n" : RemainingFilesScript(paths, host.KubeletUnit!))
+                + (HasBackupTimer(host) && !onlyData ? BackupUnits.Remove : "");
             steps.AddRange(Results(await session.ChangeAsync("move the member's files aside", script, MoveTimeout, cancellationToken)));
         }
 
         return new EtcdMemberRemoval
         {
             Topology = topology,
-            Member = state.Member,
+            Member = host.Member,
             HostName = session.HostName,
-            WasRunning = state.IsRunning,
+            WasRunning = host.Etcd.Own.Count > 0,
             Steps = steps,
             Status = ChangeSummary.Of(steps),
             Duration = session.Elapsed,
@@ -59,26 +71,30 @@ internal static class MemberRemover
     /// <param name="isHealthy">Whether etcd has just passed a health check. Otherwise, it may be crash-looping, and the kubelet gets time
     /// to start it once more.</param>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
-        HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
-        bool isHealthy = false)
+        HostSession session, EtcdTopology topology, InspectedHost host, TimeSpan wait, OperationLog log,
+        CancellationToken cancellationToken, bool isHealthy = false)
     {
-        RemovalPaths paths = state.Paths;
-        if (!state.IsRunning && !state.Found.Contains(paths.Manifest))
+        RemovalPaths paths = RemovalPaths.Of(topology, host.Member);
+        bool isRunning = host.Etcd.Own.Count > 0;
+        if (!isRunning && !host.Files.Contains(paths.Manifest))
         {
             return [];
         }
 
         log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
         string script = MoveAsideScript.Functions
-            + MoveAsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: !(isHealthy && state.IsRunning));
+            + MoveAsideScript.Stop(paths.Manifest, host.Etcd.Own, paths.Data, wait, isForGood: !(isHealthy && isRunning));
         RemoteOutput answer = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
         if (answer.ExitCode == MoveAsideScript.StillRunning)
         {
-            string kubelet = state.Kubelet.IsRunning
+            UnitState unit = host.KubeletUnit!;
+            string kubelet = unit.IsRunning
                 ? "the kubelet is running"
-                : $"the kubelet is {state.Kubelet.ActiveState} ({state.Kubelet.SubState}), and only the kubelet can stop a static pod";
-            (string host, EtcdMember member) = (session.HostName, state.Member);
-            throw new EtcdHostException(EtcdError.EtcdStopTimeout, host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
+                : $"the kubelet is {unit.ActiveState} ({unit.SubState}), and only the kubelet can stop a static pod";
+            throw new EtcdHostException(EtcdError.EtcdStopTimeout, session.HostName, wait.TotalSeconds, paths.Data, kubelet)
+            {
+                Subject = host.Member,
+            };
         }
 
         return Results(answer);

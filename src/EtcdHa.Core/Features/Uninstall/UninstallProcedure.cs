@@ -1,17 +1,17 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>What was found on the hosts before their members are uninstalled.</summary>
 /// <param name="Hosts">The state of each member whose host could be inspected.</param>
 /// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
-internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnlyList<Failure> LeftOut)
+internal sealed record UninstallState(IReadOnlyList<InspectedHost> Hosts, IReadOnlyList<Failure> LeftOut)
 {
     /// <summary>
     /// The quorum guard's evaluation of stopping the members that are being uninstalled. Null if none of those members is running.
@@ -24,36 +24,26 @@ internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnl
     /// </summary>
     public bool MustKeepQuorum { get; init; }
 
-    public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
+    public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.Own.Count > 0).Select(host => host.Member)];
 
-    /// <summary>
-    /// A text that describes how stopping the members that are being uninstalled affects the quorum. Empty if none of those members is
-    /// running.
-    /// </summary>
-    public string EffectText => Effect is null ? "" : string.Create(
-        CultureInfo.InvariantCulture,
-        $"etcd on {string.Join(", ", Effect.Member)} stops; {Effect.Remaining} of {Effect.Voters} stay healthy, quorum {Effect.Quorum}")
-        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST"
-            : Effect.Reason == EtcdQuorumReason.QuorumAlreadyLost ? "; quorum is already lost" : "");
+    /// <summary>Empty if none of the members is running.</summary>
+    public string EffectText => Effect is null ? "" : UninstallRequest.Describe(Effect);
 }
 
 /// <summary>Uninstalls etcd members from their hosts. The members' files are renamed, not deleted.</summary>
-/// <param name="endsCluster">Whether the whole cluster is being removed.</param>
-internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, bool endsCluster)
-    : Procedure<UninstallState>(context)
+internal sealed class UninstallProcedure(ClusterContext context, UninstallRequest request) : Procedure<UninstallState>(context)
 {
     public override bool WritesStagingFolder => false;
 
     protected override ProcedurePlan Plan(UninstallState state)
     {
-        MemberState[] present = [.. state.Hosts.Where(host => host.IsPresent)];
-        MemberState[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
+        InspectedHost[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
+        InspectedHost[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
         return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
         [
             new Phase("check-quorum", "Transfer etcd leadership, and verify that the remaining members keep the quorum")
             {
-                Preconditions = [_ => RequireQuorum(state)],
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
             }.When(state.MustKeepQuorum),
 
@@ -64,7 +54,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token
                     => Topology = await new BackupSchedule(Context).AdoptAsync(Topology, present.Select(h => h.Member), token),
-            }.When(Topology.BackupSchedule is null && present.Any(host => host.HasBackupTimer)),
+            }.When(Topology.BackupSchedule is null && present.Any(MemberRemover.HasBackupTimer)),
             Remove(
                 "remove-empty-members", "First remove the members that have no data, so that they cannot bootstrap an empty cluster",
                 empty),
@@ -77,7 +67,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
         };
 
-        Phase Remove(string id, string description, MemberState[] hosts) => new(id, description)
+        Phase Remove(string id, string description, InspectedHost[] hosts) => new(id, description)
         {
             Pending = [.. hosts.SelectMany(ChangesOf)],
             Apply = token => RemoveAsync(hosts, state.EffectText, token),
@@ -86,14 +76,14 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
 
     protected override async Task<UninstallState> ObserveAsync(CancellationToken cancellationToken)
     {
-        (ConcurrentDictionary<EtcdMember, MemberState> found, ConcurrentQueue<Failure> leftOut) = (new(), []);
+        (ConcurrentDictionary<EtcdMember, InspectedHost> found, ConcurrentQueue<Failure> leftOut) = (new(), []);
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
-            members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
-        var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
+            request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
+        var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
         // Some hosts may have nothing to uninstall. Pass those hosts to RemoveAsync, which changes nothing on them and reports them as
         // Unchanged.
-        await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
+        await RemoveAsync([.. state.Hosts.Where(host => !MemberRemover.IsPresent(Topology, host))], "", cancellationToken);
         if (state.Running.Length == 0)
         {
             return state;
@@ -103,41 +93,34 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         return state with
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Stop, state.Running), view, TimeSpan.Zero),
-
-            // The cluster must keep its quorum if any member will still be running after the uninstall. That happens in two cases: only
-            // some of the topology's members are being uninstalled, or the cluster has members that the topology does not list.
-            MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
+            MustKeepQuorum = request.MustKeepQuorum(view),
         };
     }
 
-    private static EtcdPhaseChange[] ChangesOf(MemberState host) =>
-    [
-        // Plan to stop etcd if its manifest exists, even if no etcd process was found. A crash-looping etcd may have been between restarts
-        // when the host was inspected.
-        .. Change.On(host.IsRunning || host.Found.Contains(host.Paths.Manifest) ? [host.Member] : [], "stop etcd"),
-        .. Change.On(
-            host.Member,
-            $"move aside the manifest, kubeadmcfg.yaml, the certificates in {host.Paths.Certificates} and the data in {host.Paths.Data}",
-            $"move aside {string.Join(" and ", host.Paths.Kubelet)}, and restart the kubelet"),
-        .. Change.On(host.HasBackupTimer ? [host.Member] : [], "remove the backup timer; existing backups are kept"),
-    ];
+    private EtcdPhaseChange[] ChangesOf(InspectedHost host)
+    {
+        RemovalPaths paths = RemovalPaths.Of(Topology, host.Member);
+        return
+        [
+            // A crash-looping etcd may have been between restarts when the host was inspected, so the manifest counts too.
+            .. Change.On(host.Etcd.MayRun ? [host.Member] : [], "stop etcd"),
+            .. Change.On(
+                host.Member,
+                $"move aside the manifest, kubeadmcfg.yaml, the certificates in {paths.Certificates} and the data in {paths.Data}",
+                $"move aside {string.Join(" and ", paths.Kubelet)}, and restart the kubelet"),
+            .. Change.On(MemberRemover.HasBackupTimer(host) ? [host.Member] : [], "remove the backup timer; existing backups are kept"),
+        ];
+    }
 
-    private Task RequireQuorum(UninstallState state) => state.Effect is { KeepsQuorum: false } && !Context.Settings.MayLoseQuorum
-        ? throw new EtcdClusterException(EtcdError.RemovalBreaksQuorum, state.EffectText) { Subject = Topology }
-        : Task.CompletedTask;
-
-    private async Task<MemberState> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task<InspectedHost> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         Context.Events.Progress(member, "Inspecting");
         HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
-        HostQuery<MemberState> state = MemberState.Query(Topology, member, KubeletOptions.Of(Topology, member));
-        HostQuery<HostEtcd> etcd = HostEtcd.Query(Topology, member);
-        HostAnswer answer = await session.QueryAsync([state, etcd], cancellationToken);
-        return NextStartRule.ForRemoval(session.HostName, Topology, member, answer.Of(etcd)) is { } refusal ? throw refusal
-            : answer.Of(state);
+        InspectedHost host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
+        return NextStartRule.ForRemoval(session.HostName, Topology, member, host.Etcd) is { } refusal ? throw refusal : host;
     }
 
-    private Task RemoveAsync(MemberState[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
+    private Task RemoveAsync(InspectedHost[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
         hosts.Select(host => host.Member),
         async (member, session, token) =>
         {

@@ -36,6 +36,14 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
         (await session.ChangeAsync("finish the restore", script, TimeSpan.FromMinutes(2), cancellationToken)).ThrowIfNotWritten();
     }
 
+    /// <summary>Returns a query for the size of an unfinished restore's files, in bytes.</summary>
+    public static HostQuery<long> SizeQuery(EtcdTopology topology) => new(
+        $$"""
+        folder={{PosixShell.Quote(Folder(topology))}}
+        if [ -f "$folder/mark" ]; then printf 'restore-kib|%s\n' "$(du -sk -- "$folder" | cut -f1)"; fi
+        """.ReplaceLineEndings("\n"),
+        answer => long.TryParse(answer.Value("restore-kib"), CultureInfo.InvariantCulture, out long size) ? size * 1024 : 0);
+
     /// <summary>Returns a query for the host's restore record. The result is null if there is no unfinished restore.</summary>
     public static HostQuery<RestoreRecord?> Query(EtcdTopology topology) => new(
         $$"""

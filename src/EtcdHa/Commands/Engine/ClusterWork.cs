@@ -36,6 +36,9 @@ internal sealed class ClusterWork(
     private readonly HostErrors _errors = new(pipeline);
     private EtcdClusterClient? _etcd;
 
+    // The guard has its own client, because it reads the credentials before a procedure may have replaced them.
+    private EtcdClusterClient? _guardEtcd;
+
     public EtcdTopology Topology => topology;
     public IReadOnlyList<EtcdMember> Members => members;
     public string StagingPath => stagingPath;
@@ -73,7 +76,8 @@ internal sealed class ClusterWork(
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
         _parent.Report("Connecting to the hosts, and checking which cluster they belong to");
-        var guard = new ClusterGuard(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
+        _guardEtcd = NewClient();
+        var guard = new ClusterGuard(topology, stagingPath, request, Hosts, _guardEtcd, throttleLimit, TimeProvider.System);
         try
         {
             await guard.CheckAsync(cancellationToken);
@@ -254,6 +258,7 @@ internal sealed class ClusterWork(
         try
         {
             await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await (_guardEtcd?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
         finally
         {

@@ -2,6 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Paths;
 
@@ -74,8 +75,10 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 
     private protected override string Activity => "Clearing alarms";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Operate, members) { WorksOnReadOnlyCluster = AcceptDataLoss is not null };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => AcceptDataLoss is null
+        ? new ChangeRequest(ClusterOperation.Operate, members)
+        : new AcceptDataLossRequest(members, [.. _backupFolders.SelectMany(BackupFiles.FindIn)]) { WorksOnReadOnlyCluster = true };
+
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
@@ -85,6 +88,6 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
         => _backupFolders = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name), _backupFolders)
+        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name))
             : new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
 }

@@ -49,7 +49,7 @@ public sealed class RestartEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Restarting members";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new RestartRequest(members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits

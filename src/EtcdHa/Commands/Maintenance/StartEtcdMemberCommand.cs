@@ -37,7 +37,7 @@ public sealed class StartEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Starting members";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new StartRequest(members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };

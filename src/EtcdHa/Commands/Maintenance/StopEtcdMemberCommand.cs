@@ -43,7 +43,7 @@ public sealed class StopEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Stopping members";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Stop, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new StopRequest(members);
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)

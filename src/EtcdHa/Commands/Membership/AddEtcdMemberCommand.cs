@@ -2,6 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
@@ -62,8 +63,13 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Adding a member";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.AddMember, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new AddMemberRequest(members, TopologyRules.ValidateMemberOnHost(NewMember));
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new AddMemberProcedure(context, NewMember) { Install = Install, CatchUpTimeout = CatchUpTimeout };
+        => new AddMemberProcedure(context, TopologyRules.ValidateMemberOnHost(NewMember))
+        {
+            Install = Install,
+            CatchUpTimeout = CatchUpTimeout,
+        };
 }

@@ -65,10 +65,11 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Removing a member";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.RemoveMember, members) { MayFinishUpgrade = FinishUpgrade };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => MemberId is null
+        ? new RemoveMemberRequest(MembershipRequest.OneOf(members)) { MayFinishUpgrade = FinishUpgrade }
+        : new RemoveUnknownMemberRequest(members, MemberId) { MayFinishUpgrade = FinishUpgrade };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => MemberId is null
-        ? new RemoveMemberProcedure(context, MemberList.OneOf(context, members))
+        ? new RemoveMemberProcedure(context, MembershipRequest.OneOf(members))
         : new RemoveUnknownMemberProcedure(context, MemberId);
 }

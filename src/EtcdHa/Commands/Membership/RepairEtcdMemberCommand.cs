@@ -2,6 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -74,16 +75,19 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => "Repairing a member";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.RepairMember, members) { MayFinishUpgrade = FinishUpgrade };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(MembershipRequest.OneOf(members));
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new RepairMemberProcedure(context, MemberList.OneOf(context, members))
+        => new RepairMemberProcedure(context, RequestFor(MembershipRequest.OneOf(members)))
         {
-            Address = Address,
-            SshTarget = SshTarget,
             SkipSnapshot = SkipSnapshot,
             Install = Install,
             CatchUpTimeout = CatchUpTimeout,
         };
+
+    private RepairMemberRequest RequestFor(EtcdMember member)
+    {
+        EtcdMember repaired = Address is null ? member : member.OnHost(Address);
+        return new(member, repaired with { SshTarget = SshTarget ?? repaired.SshTarget }) { MayFinishUpgrade = FinishUpgrade };
+    }
 }

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
@@ -49,11 +50,19 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
 
     private protected override string Activity => NewName is null ? "Moving a member" : "Renaming a member";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ChangeMember, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(MembershipRequest.OneOf(members));
 
     private protected override OperationSettings Limits => base.Limits with { MayLoseQuorum = AllowQuorumLoss };
 
-    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => NewName is null
-        ? new MoveMemberProcedure(context, MemberList.OneOf(context, members), Address!) { Install = Install }
-        : new RenameMemberProcedure(context, MemberList.OneOf(context, members), NewName) { Install = Install };
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+    {
+        ChangeMemberRequest request = RequestFor(MembershipRequest.OneOf(members));
+        return NewName is null
+            ? new MoveMemberProcedure(context, request) { Install = Install }
+            : new RenameMemberProcedure(context, request.Member, request.Changed) { Install = Install };
+    }
+
+    private ChangeMemberRequest RequestFor(EtcdMember member) => NewName is null
+        ? new(member, member.At(TopologyRules.ValidateMemberOnHost(member with { Address = Address! }).Address))
+        : new(member, TopologyRules.ValidateMember(member with { Name = NewName }));
 }

@@ -209,7 +209,11 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override string Activity => "Restoring the cluster";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]) { RollsBack = Rollback };
+        => new RestoreDataRequest([.. members.Where(member => !LostMember.Contains(member.Name))])
+        {
+            RollsBack = Rollback,
+            OnlyMember = SingleMember ? FromMember : null,
+        };
 
     // Skip the usual check that the staging folder and the topology have the same initial-cluster-token. A mismatch does not matter here,
     // because a restore generates a new token.

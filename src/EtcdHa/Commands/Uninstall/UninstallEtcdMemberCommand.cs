@@ -60,7 +60,7 @@ public sealed class UninstallEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Uninstalling members";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Stop, members);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new UninstallRequest(members, EndsCluster: false);
 
     private protected override void Check(EtcdTopology topology)
     {
@@ -71,5 +71,5 @@ public sealed class UninstallEtcdMemberCommand : ProcedureCommand
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new UninstallProcedure(context, members, endsCluster: false);
+        => new UninstallProcedure(context, new(members, EndsCluster: false));
 }

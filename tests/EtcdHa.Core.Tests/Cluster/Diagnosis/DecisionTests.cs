@@ -151,7 +151,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
             foreach (ClusterOperation operation in applies ? operations : [])
             {
                 ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])]);
-                Assert.True(SafetyRules.Refusal(facts, request) is not null, $"{rule} by {operation}");
+                Assert.True(request.Refusal(facts) is not null, $"{rule} by {operation}");
             }
         }
     }

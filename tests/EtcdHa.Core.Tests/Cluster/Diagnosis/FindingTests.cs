@@ -245,6 +245,33 @@ public sealed class FindingTests
         Assert.EndsWith("-EtcdVersion 3.5.16 -KubernetesVersion v1.33.13 -Downgrade", finish.Command, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("NOSPACE")]
+    [InlineData("CORRUPT")]
+    public void No_action_for_an_alarm_names_a_command_that_a_read_only_cluster_refuses(string alarm)
+    {
+        EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
+        ClusterFacts facts = WithHealth(Healthy with { Topology = stacked }, health => health with { Alarms = [alarm] });
+
+        EtcdFinding finding = ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive);
+
+        Assert.DoesNotMatch("Clear-EtcdAlarm|Install-EtcdCluster|other problems", string.Join('\n', finding.Actions));
+        Assert.NotEmpty(finding.Actions);
+    }
+
+    [Fact]
+    public void A_member_whose_host_has_another_CA_gets_the_CA_before_it_is_repaired()
+    {
+        PlacedCertificate other = new(Make.Authority().Pem, Make.Now);
+        ClusterFacts facts = WithLastHost(
+            ModelFacts.Of(new([Up, Up, Wiped])),
+            host => host with { Certificates = new Dictionary<string, PlacedCertificate> { [KubeadmCertificates.CaName] = other } });
+
+        EtcdAction step = Assert.Single(ClusterStatus.Of(facts).NextSteps);
+
+        Assert.Equal($"Copy-EtcdMemberFiles '{facts.Topology.Path}' -Member infra2 -ReplaceCa", step.Command);
+    }
+
     [Fact]
     public void D15_Without_a_quorum_the_remedy_of_a_member_is_not_a_repair() => Assert.All(
         MemberStatuses.Of(ModelFacts.Of(new([Up, Wiped, Wiped]))),

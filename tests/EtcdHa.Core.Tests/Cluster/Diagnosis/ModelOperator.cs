@@ -1,11 +1,12 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
 /// <summary>
-/// Runs a recommended action on a <see cref="ModelCluster"/>. The test fails if the real guard refuses the command, if the model shows that
-/// the procedure cannot work, or if the action discards the newest data.
+/// Runs a recommended action on a <see cref="ModelCluster"/>. The test fails if the operation refuses the command, if the model shows that
+/// etcd cannot do it, or if the action discards the newest data.
 /// </summary>
 internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 {
@@ -28,14 +29,14 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         {
             "" => Manual(finding, action, hostsReturn),
             "Import-EtcdCluster" => Refresh(),
-            "Start-EtcdMember" => Start(Operate, members),
-            "Install-EtcdCluster" => Start(Install, members),
-            "Uninstall-EtcdMember" => Uninstall(members),
+            "Start-EtcdMember" => Start(new StartRequest(MembersAt(members)), members, action),
+            "Install-EtcdCluster" => Start(new(Install, MembersAt(members)), members, action),
+            "Uninstall-EtcdMember" => Uninstall(members, action),
             "Repair-EtcdMember" => Repair(members[0], action),
             "Remove-EtcdMember" => Remove(members[0], action),
             "Restore-EtcdCluster" => RestoreFrom(action),
-            "Update-EtcdCluster" => Finish(Upgrade),
-            "Update-EtcdCertificateAuthority" => Finish(RotateCa),
+            "Update-EtcdCluster" => Finish(Upgrade, action),
+            "Update-EtcdCertificateAuthority" => Finish(RotateCa, action),
             _ => throw new InvalidOperationException($"The model has no {action.Cmdlet}."),
         };
     }
@@ -45,16 +46,20 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private static void Require(bool holds, string rule) => Assert.True(holds, rule);
 
-    private void Guard(ClusterOperation operation, IEnumerable<int> targets, EtcdAction? action = null)
+    // Submits the request that the cmdlet would create from the action's parameters.
+    private void Submit(ChangeRequest request, EtcdAction action)
     {
-        ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])])
+        request = request with
         {
-            MayFinishUpgrade = action?.Parameters.ContainsKey("FinishUpgrade") == true,
+            MayFinishUpgrade = action.Parameters.ContainsKey("FinishUpgrade"),
+            MayLoseQuorum = action.Parameters.ContainsKey("AllowQuorumLoss"),
         };
-        EtcdHaException? refusal = SafetyRules.Refusal(facts, request);
-        Require(refusal is null, $"the guard refuses the command with {refusal?.Id}");
-        Require(2 * model.Hosts.Count(h => h.IsUsable) > model.Hosts.Length, "a majority of the hosts cannot be locked");
+        EtcdHaException? refusal = request.Refusal(facts);
+        Require(refusal is null, $"the command is refused with {refusal?.Id}");
+        Require(request.IsReady(facts), "the command would wait for a member or miss a host");
     }
+
+    private EtcdMember[] MembersAt(IEnumerable<int> indexes) => [.. indexes.Select(i => facts.Topology.Members[i])];
 
     private ModelCluster? Manual(EtcdFinding finding, EtcdAction action, bool hostsReturn)
     {
@@ -86,17 +91,17 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         };
     }
 
-    private ModelCluster Start(ClusterOperation operation, int[] members)
+    private ModelCluster Start(ChangeRequest request, int[] members, EtcdAction action)
     {
-        Guard(operation, members);
+        Submit(request, action);
         Require(members.All(i => model.Hosts[i].IsReachable && model.Hosts[i].Data == model.Expected), "a member would start without its data");
-        Require(operation == Install || members.All(i => model.Hosts[i].Pod != Pod.NoManifest), "there is no manifest to start");
+        Require(request.Operation == Install || members.All(i => model.Hosts[i].Pod != Pod.NoManifest), "there is no manifest to start");
         return model.With(members, h => h with { Pod = Pod.Running });
     }
 
-    private ModelCluster Uninstall(int[] members)
+    private ModelCluster Uninstall(int[] members, EtcdAction action)
     {
-        Guard(Stop, members);
+        Submit(new UninstallRequest(MembersAt(members), EndsCluster: false), action);
         ModelCluster next = model.With(members, h => h with { Data = Data.Empty, Pod = Pod.NoManifest });
         Require(model.Live is null, "the cluster has a quorum");
         Require(HasNewest(next) || !HasNewest(model), "the last copy of the newest data is moved aside");
@@ -105,7 +110,9 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private ModelCluster Repair(int member, EtcdAction action)
     {
-        RequireMemberChange(RepairMember, member, action);
+        EtcdMember before = facts.Topology.Members[member];
+        EtcdMember after = action.Parameters.ContainsKey("Address") ? before.OnHost("10.0.0.99") : before;
+        RequireMemberChange(new RepairMemberRequest(before, after), member, action);
         Require(model.Hosts[member].IsUsable || action.Parameters.ContainsKey("Address"), "the host is unusable");
         Require(
             model.Indexes.All(i => i == member || model.Serves(i)) || (model.Hosts[member].Role == Role.Learner && model.Runs(member)),
@@ -115,15 +122,14 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private ModelCluster Remove(int member, EtcdAction action)
     {
-        RequireMemberChange(RemoveMember, member, action);
+        RequireMemberChange(new RemoveMemberRequest(facts.Topology.Members[member]), member, action);
         return Changed(model with { Hosts = [.. model.Hosts.Where((_, i) => i != member)] }, action);
     }
 
-    private void RequireMemberChange(ClusterOperation operation, int member, EtcdAction action)
+    private void RequireMemberChange(ChangeRequest request, int member, EtcdAction action)
     {
-        Guard(operation, [member], action);
+        Submit(request, action);
         Require(model.Live == model.Expected && !model.Serves(member), "there is no quorum, or the member is healthy");
-        Require(model.Indexes.All(i => i == member || model.RoleIn(model.Expected, i) == Role.Voter), "another member is not a voter");
         Require(
             model.Live == Data.Own || model.Hosts[member] is not { Data: Data.Own, IsReachable: true } || action.Condition == EtcdActionCondition.DataIsUnwanted,
             "newer data is moved aside without a question");
@@ -132,21 +138,16 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private ModelCluster RestoreFrom(EtcdAction action)
     {
         int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember")), source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
-        Guard(ClusterOperation.Restore, model.Indexes.Except(lost));
+        Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))), action);
         Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
-        Require(
-            model.Hosts.Where(h => h.IsUsable && h.Data != Data.Empty && !(model.Unfinished == Unfinished.RestoreSwapped && h is { Data: Data.Own, Pod: Pod.NoManifest }))
-                .GroupBy(h => h.Data).All(same => 2 * same.Count() <= model.Hosts.Length),
-            "the restore is refused, because a majority has data");
         Require(!HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own), "the first source is not the newest data");
         return new([.. model.Hosts.Select(h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })]);
     }
 
-    private ModelCluster Finish(ClusterOperation operation)
+    private ModelCluster Finish(ClusterOperation operation, EtcdAction action)
     {
-        Guard(operation, model.Indexes);
-        Require(model.IsHealthy, "the command needs a healthy cluster");
+        Submit(new(operation, facts.Topology.Members), action);
         return model with { Unfinished = Unfinished.None };
     }
 

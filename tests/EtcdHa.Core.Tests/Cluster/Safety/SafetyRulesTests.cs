@@ -140,7 +140,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_record_that_a_host_kept_after_the_operation_had_finished_blocks_nothing()
     {
-        InspectedHost missed = Host(Three, 0) with { Operations = Enum.GetValues<OperationKind>().ToDictionary(kind => kind, _ => "") };
+        InspectedHost missed = Host(Three, 0) with { Operations = [.. Enum.GetValues<OperationKind>().Select(kind => new OperationRecord(kind))] };
 
         Assert.Null(Refusal(WithQuorum(Facts(Three, missed, Host(Three, 1), Host(Three, 2))), Install));
     }

@@ -1,6 +1,8 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
@@ -162,7 +164,7 @@ public sealed class MemberRemoverTests
     private async Task<EtcdMemberRemoval> RemoveAsync(TestHost host, TimeSpan? wait = null)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        MemberState state = await host.Session.QueryAsync(MemberState.Query(_topology, Member, new KubeletOptions()), token);
+        InspectedHost state = await MemberRemover.InspectAsync(host.Session, _topology, Member, token);
         return await MemberRemover.RemoveAsync(host.Session, _topology, state, wait ?? Wait, OperationLog.Silent, token);
     }
 

@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Tests.Engine;
 
@@ -11,9 +13,12 @@ public sealed class UninstallProcedureTests
     public async Task An_etcd_that_began_to_run_while_the_question_was_open_is_not_ended_unasked()
     {
         await using TestCluster cluster = await RunningAsync("infra1", "infra2");
+        UninstallRequest request = new([cluster.Member], EndsCluster: false);
+        FakeHealth health = new() { Leader = "infra2", IsHealthy = (_, m) => m.Name != "infra1" };
+        ClusterContext guarded = await cluster.Context(health: health).GuardedAsync(request);
 
-        EtcdOperation removal = await cluster.Context(health: new FakeHealth { Leader = "infra2", IsHealthy = (_, m) => m.Name != "infra1" }).RunAsync(
-            context => new UninstallProcedure(context, [cluster.Member], endsCluster: false),
+        EtcdOperation removal = await guarded.RunAsync(
+            context => new UninstallProcedure(context, request),
             _ =>
             {
                 cluster.StartEtcd("infra0");
@@ -29,8 +34,10 @@ public sealed class UninstallProcedureTests
     {
         await using TestCluster cluster = await RunningAsync("infra0", "infra1", "infra2");
         EtcdMember[] members = [.. cluster.Topology.Members.Take(2)];
+        UninstallRequest request = new(members, EndsCluster: false);
+        ClusterContext guarded = await cluster.Context().GuardedAsync(request);
 
-        EtcdOperation removal = await cluster.Context().RunAsync(context => new UninstallProcedure(context, members, endsCluster: false));
+        EtcdOperation removal = await guarded.RunAsync(context => new UninstallProcedure(context, request));
 
         Assert.Equal(["RemovalBreaksQuorum"], removal.ErrorIds());
         Assert.All(members, member => Assert.Equal("manifest", cluster[member.Name].Read(MemberSteps.ManifestPath)));

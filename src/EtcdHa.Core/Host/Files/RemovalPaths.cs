@@ -3,7 +3,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.BackupTimer;
 
-namespace EtcdHa.Core.Features.Uninstall;
+namespace EtcdHa.Core.Host.Files;
 
 /// <summary>The paths of a member's files on its host.</summary>
 internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, KubeletOptions options)
@@ -34,4 +34,13 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
         .. BackupUnits.Paths,
         .. CertificateFiles.Select(file => UnixPath.Join(Certificates, file)),
     ];
+
+    /// <summary>A query for those of <see cref="All"/> that exist.</summary>
+    public HostQuery<IReadOnlyList<string>> ExistingQuery
+        => new("", answer => [.. All.Where(path => answer.State.Paths[path].Kind != PathKind.Absent)])
+        {
+            Steps = [.. All.Select(path => new DirectoryStep(path, 0, Enforce: false))],
+        };
+
+    public static RemovalPaths Of(EtcdTopology topology, EtcdMember member) => new(topology, member, KubeletOptions.Of(topology, member));
 }

@@ -1,0 +1,93 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>
+/// An operation on a cluster, with the pure function that decides whether it is refused. The runner, the advice and the decision test all
+/// call <see cref="Refusal"/>. An operation with preconditions of its own is a derived record.
+/// </summary>
+/// <param name="Targets">The members that the command will change.</param>
+internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
+{
+    /// <summary>
+    /// Whether the operator specified -FinishUpgrade. That switch allows removing or replacing the last member that runs the old etcd
+    /// version during an unfinished upgrade. Afterwards, the upgrade can no longer be rolled back.
+    /// </summary>
+    public bool MayFinishUpgrade { get; init; }
+
+    /// <summary>
+    /// Whether the operator allows a new CA rotation to start although an earlier rotation is unfinished. This is needed if the staging
+    /// folder of the earlier rotation is lost.
+    /// </summary>
+    public bool MayAbandonRotation { get; init; }
+
+    /// <summary>Whether the operator specified -AllowQuorumLoss.</summary>
+    public bool MayLoseQuorum { get; init; }
+
+    /// <summary>Whether a restore stops a running cluster. The topology must then list all of that cluster's members.</summary>
+    public bool RollsBack { get; init; }
+
+    /// <summary>The changes that the operator makes to the topology's backup schedule. Only for scheduling backups.</summary>
+    public BackupScheduleEdit ScheduleEdit { get; init; } = new();
+
+    /// <summary>Whether the command may run on a read-only cluster.</summary>
+    public bool WorksOnReadOnlyCluster { get; init; }
+
+    /// <summary>Whether the command can give the cluster a new host or a new cluster ID.</summary>
+    public bool InstallsMembers => Operation is ClusterOperation.Install or ClusterOperation.AddMember or ClusterOperation.RepairMember
+        or ClusterOperation.Restore or ClusterOperation.Migrate;
+
+    /// <summary>What the operation's own preconditions need besides <see cref="FactParts.Hosts"/>.</summary>
+    public virtual FactParts Needs => FactParts.None;
+
+    /// <summary>Returns the error that refuses the operation; null if it may start.</summary>
+    public EtcdHaException? Refusal(ClusterFacts facts) => SafetyRules.Refusal(facts, this) ?? OwnRefusal(facts);
+
+    /// <summary>Returns the error of the first precondition that fails, without the rules that all operations share.</summary>
+    public virtual EtcdHaException? OwnRefusal(ClusterFacts facts) => null;
+
+    /// <summary>
+    /// Checks that the operation would neither wait for a member nor miss a host. This does not refuse a command, which waits and connects
+    /// again, and then reports the real error. The advice cannot count on that, and recommends only operations that are ready.
+    /// </summary>
+    public virtual bool IsReady(ClusterFacts facts) => Targets.All(facts.CanChange) && Operation switch
+    {
+        ClusterOperation.Install => !facts.IsBootstrapped
+            || (facts.Staged.Ca is not null && facts.CanLock && Targets.All(member => HasManifestOrData(facts, member))),
+        ClusterOperation.ConfigureKubelet => facts.CanLock && Targets.All(facts.CanRestart),
+        ClusterOperation.Operate or ClusterOperation.ScheduleBackups => facts.IsComplete,
+        ClusterOperation.Upgrade => facts.IsComplete && !facts.View.Alarms.Any(),
+
+        // Members with an expired CA cannot become healthy before the rotation.
+        ClusterOperation.RotateCa => (facts.IsComplete && !facts.View.Alarms.Any())
+            || facts.OwnHosts.Any(host => host.Ca?.Documents.Max(ca => ca?.NotAfter) < facts.Now),
+        _ => true,
+    };
+
+    /// <summary>Returns the backup schedule that the command writes to hosts; null if it writes none.</summary>
+    public EtcdBackupScheduleSettings? ScheduleFor(EtcdTopology topology) => Operation switch
+    {
+        ClusterOperation.ScheduleBackups => ScheduleEdit.ApplyTo(topology.BackupSchedule),
+        ClusterOperation.Install or ClusterOperation.Upgrade or ClusterOperation.Restore or ClusterOperation.AddMember
+            or ClusterOperation.RemoveMember or ClusterOperation.RepairMember or ClusterOperation.ChangeMember => topology.BackupSchedule,
+        _ => null,
+    };
+
+    public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
+
+    /// <summary>Returns an error if the quorum rule denies a disruption, however long the command waits.</summary>
+    protected EtcdHaException? QuorumRefusal(ClusterFacts facts, Disruption disruption)
+    {
+        if (MayLoseQuorum)
+        {
+            return null;
+        }
+
+        EtcdQuorumDecision decision = facts.Decide(disruption);
+        return facts.EtcdFailure ?? (decision.Verdict == EtcdQuorumVerdict.Deny ? disruption.Refusal(decision) : null);
+    }
+
+    private static bool HasManifestOrData(ClusterFacts facts, EtcdMember member) => facts.AwaitsBootstrap(member)
+        || facts.HostOf(member)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember };
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+internal sealed record StartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Operate, Targets)
+{
+    // The command starts the members that it can, and reports each of the others.
+    public override bool IsReady(ClusterFacts facts)
+        => facts.CanLock && Targets.All(facts.CanChange) && facts.HostRefusal(Targets, NextStartRule.Refusal) is null;
+}
+
+internal sealed record RestartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Operate, Targets)
+{
+    public override FactParts Needs => FactParts.Quorum;
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts) => Targets
+        .Select(member => QuorumRefusal(facts, new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false }))
+        .FirstOrDefault(refusal => refusal is not null);
+
+    public override bool IsReady(ClusterFacts facts)
+        => new StartRequest(Targets).IsReady(facts) && Targets.All(member => facts.Allows(new(EtcdQuorumAction.Restart, member)));
+}
+
+internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Stop, Targets)
+{
+    public override FactParts Needs => FactParts.Quorum;
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts) => QuorumRefusal(facts, new(EtcdQuorumAction.Stop, Targets));
+}
+
+/// <param name="EndsCluster">Whether the whole cluster is being removed.</param>
+internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool EndsCluster)
+    : ChangeRequest(EndsCluster ? ClusterOperation.UninstallCluster : ClusterOperation.Stop, Targets)
+{
+    public override FactParts Needs => FactParts.Quorum;
+
+    /// <summary>Describes what happens to the quorum when members stop.</summary>
+    public static string Describe(EtcdQuorumDecision effect)
+    {
+        string members = string.Join(", ", effect.Member);
+        string text = string.Create(
+            CultureInfo.InvariantCulture,
+            $"etcd on {members} stops; {effect.Remaining} of {effect.Voters} stay healthy, quorum {effect.Quorum}");
+        if (!effect.KeepsQuorum)
+        {
+            return text + ": QUORUM IS LOST";
+        }
+
+        return effect.Reason == EtcdQuorumReason.QuorumAlreadyLost ? text + "; quorum is already lost" : text;
+    }
+
+    /// <summary>Checks whether any member stays. The cluster can have members that the topology does not list.</summary>
+    public bool MustKeepQuorum(ClusterView view) => !EndsCluster || view.Quorum.Members.Any(m => m.Member is null);
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        // A host that fails its own check is left out, and keeps running.
+        EtcdMember[] running =
+            [.. Targets.Where(m => facts.HostOf(m)?.Etcd.Own.Count > 0 && facts.HostRefusal([m], NextStartRule.ForRemoval) is null)];
+        if (running.Length == 0 || MayLoseQuorum || !MustKeepQuorum(facts.View))
+        {
+            return null;
+        }
+
+        EtcdQuorumDecision effect = facts.Decide(new(EtcdQuorumAction.Stop, running));
+        return facts.EtcdFailure ?? (effect.KeepsQuorum ? null
+            : new EtcdClusterException(EtcdError.RemovalBreaksQuorum, Describe(effect)) { Subject = facts.Topology });
+    }
+
+    public override bool IsReady(ClusterFacts facts)
+        => facts.CanLock && Targets.All(facts.CanChange) && facts.HostRefusal(Targets, NextStartRule.ForRemoval) is null;
+}

@@ -1,0 +1,252 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>A change to etcd's member list.</summary>
+internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
+    : ChangeRequest(Operation, Targets)
+{
+    public override FactParts Needs => FactParts.Quorum;
+
+    /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
+    public static EtcdMember OneOf(IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
+        : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members));
+
+    /// <summary>Returns an error unless the member list is known and, except for the changed member, matches the topology.</summary>
+    /// <param name="after">The member after the change. After an interruption, the member list may already match it.</param>
+    protected static EtcdHaException? ListRefusal(ClusterFacts facts, EtcdMember before, EtcdMember after)
+    {
+        if ((facts.EtcdFailure ?? MemberListRule.Unavailable(facts.Quorum)) is { } unavailable)
+        {
+            return unavailable;
+        }
+
+        // Installing the member would create a new CA, which the other members do not trust.
+        if (facts.Staged.Ca is null)
+        {
+            return new EtcdCertificateException(EtcdError.CaNotFound, facts.Staged.CaPath);
+        }
+
+        string differences = string.Join("; ", MemberListRule.Differences(facts.Quorum, before, after));
+        return differences.Length > 0 ? Mismatch(facts, differences) : null;
+    }
+
+    protected static EtcdClusterException Mismatch(ClusterFacts facts, string difference)
+        => new(EtcdError.MemberListMismatch, facts.Topology, difference, facts.Refresh) { Subject = facts.Quorum };
+
+    // etcd adds a member only while every voter is connected (server/etcdserver: mayAddMember).
+    protected static bool CanJoinNow(ClusterFacts facts, EtcdMember before, EtcdMember after) => facts.AreOthersHealthy(before)
+        || MemberListRule.Find(facts.Quorum, after) is { IsLearner: true, Health.Healthy: true };
+}
+
+internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdMember Added)
+    : MembershipRequest(ClusterOperation.AddMember, Targets)
+{
+    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison;
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        if (ListRefusal(facts, Added, Added) is { } refusal)
+        {
+            return refusal;
+        }
+
+        EtcdQuorumMember? listed = MemberListRule.Find(facts.Quorum, Added);
+        if (listed is { IsLearner: false } && facts.Topology.Members.Any(m => m.Name == Added.Name))
+        {
+            return new EtcdClusterException(EtcdError.MemberAlreadyExists, Added.Name, facts.Topology) { Subject = listed };
+        }
+
+        if (facts.Quorum.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
+        {
+            return new EtcdClusterException(EtcdError.LearnersUnsupported, old.Name, old.Health!.Version) { Subject = old };
+        }
+
+        EtcdHaException? forcing = facts.HostRefusal(facts.Topology.Members, NextStartRule.ForceNewCluster);
+        return listed is not null ? forcing
+            : QuorumRefusal(facts, new(EtcdQuorumAction.Add, [])) ?? forcing
+                ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: false);
+    }
+
+    public override bool IsReady(ClusterFacts facts) => facts.CanLock && CanJoinNow(facts, Added, Added);
+}
+
+internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipRequest(ClusterOperation.RemoveMember, [Member])
+{
+    private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        if (ListRefusal(facts, Member, Member) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (facts.Topology.Members.Count == 1)
+        {
+            return new EtcdClusterException(EtcdError.LastMemberNotRemovable, Member.Name) { Subject = Member };
+        }
+
+        if (facts.Topology.HoldsCaKey(Member) && !facts.Staged.HasCaKey)
+        {
+            return new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, Member.Name, facts.Staged.CaKeyPath) { Subject = Member };
+        }
+
+        return facts.HostRefusal([Member], NextStartRule.ForRemoval)
+            ?? (MemberListRule.Find(facts.Quorum, Member) is null ? null : QuorumRefusal(facts, Removal));
+    }
+
+    public override bool IsReady(ClusterFacts facts)
+        => facts.CanLock && (MemberListRule.Find(facts.Quorum, Member) is null || facts.Allows(Removal));
+}
+
+/// <summary>The removal of a member that is not in the topology.</summary>
+/// <param name="Id">The member's ID, in hex.</param>
+internal sealed record RemoveUnknownMemberRequest(IReadOnlyList<EtcdMember> Targets, string Id)
+    : MembershipRequest(ClusterOperation.RemoveMember, Targets)
+{
+    private Disruption Removal => new(EtcdQuorumAction.Remove, []) { OtherId = Id };
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        if ((facts.EtcdFailure ?? MemberListRule.Unavailable(facts.Quorum)) is { } unavailable)
+        {
+            return unavailable;
+        }
+
+        if (facts.Quorum.Members.FirstOrDefault(m => m.Id == Id) is not { } other)
+        {
+            return new EtcdClusterException(EtcdError.MemberIdNotFound, Id) { Subject = facts.Quorum };
+        }
+
+        // A member of the topology is refused even if the topology has an outdated address for it. If two entries match the same member
+        // of the topology, the second one may be removed.
+        if (other.Member is { } own && facts.View.Find(own) == other
+            && (ClusterView.IsHealthy(other) || MemberListRule.Find(facts.Quorum, own) == other))
+        {
+            return new EtcdClusterException(EtcdError.MemberIdInTopology, Id, own) { Subject = own };
+        }
+
+        return QuorumRefusal(facts, Removal);
+    }
+
+    public override bool IsReady(ClusterFacts facts) => facts.CanLock && facts.Allows(Removal);
+}
+
+/// <param name="Repaired">The member after the repair.</param>
+internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaired)
+    : MembershipRequest(ClusterOperation.RepairMember, [Member])
+{
+    /// <summary>Whether the member gets a new host. The advice sets this without knowing the address.</summary>
+    public bool ChangesHost { get; init; } = Member.Address != Repaired.Address;
+
+    public override FactParts Needs => FactParts.Quorum | FactParts.Comparison;
+
+    public MemberChangeRecord Record => new(MemberAction.Repair, Member.Name, ChangesHost ? Repaired.Address : null);
+
+    private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
+
+    /// <summary>Returns what is wrong with the data of a healthy member; null if the member is unhealthy or its data is intact.</summary>
+    public string? DataFault(ClusterFacts facts)
+    {
+        if (MemberListRule.Find(facts.Quorum, Member) is not { ServingState: EtcdServingState.Serving })
+        {
+            return null;
+        }
+
+        if (NextStartRule.RunsWithDeletedData(facts.Topology, Member, facts.HostOf(Member)?.Etcd))
+        {
+            return "the member's database or write-ahead log was deleted";
+        }
+
+        return facts.Comparison.Any(row => row.Member?.Name == Member.Name && row.State == EtcdDataState.Inconsistent)
+            ? "the member's data differs from the data of the other members"
+            : null;
+    }
+
+    /// <summary>Checks whether an interrupted repair has already started the new member.</summary>
+    public bool IsStarted(ClusterFacts facts)
+        => MemberListRule.Find(facts.Quorum, Repaired) is { } there && ClusterView.IsHealthy(there) && DataFault(facts) is null;
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        if (ListRefusal(facts, Member, Repaired) is { } refusal)
+        {
+            return refusal;
+        }
+
+        EtcdQuorumMember? old = MemberListRule.Find(facts.Quorum, Member);
+        EtcdQuorumMember? there = MemberListRule.Find(facts.Quorum, Repaired);
+        if (there is not null && there != old && (old is not null || (there.Name != Member.Name && there.HasStarted)))
+        {
+            return Mismatch(facts, $"{there.Name} is at {Repaired.Address}");
+        }
+
+        // A repair that was interrupted after the member became a voter must still run its last phases.
+        bool isResumed = there == old && facts.HostOf(Member)?.Operations.Contains(Record) == true;
+        if (old is { ServingState: EtcdServingState.Serving } && DataFault(facts) is null && !isResumed)
+        {
+            return new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = old };
+        }
+
+        EtcdHaException? forcing = facts.HostRefusal(facts.Topology.Members, NextStartRule.ForceNewCluster);
+        if (forcing is not null || IsStarted(facts))
+        {
+            return forcing;
+        }
+
+        return (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
+            ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true)
+            ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
+    }
+
+    public override bool IsReady(ClusterFacts facts)
+        => facts.CanLock && (ChangesHost || facts.CanChange(Member)) && CanJoinNow(facts, Member, Repaired)
+            && (MemberListRule.Find(facts.Quorum, Member) is null || facts.Allows(Removal));
+
+    // During a rotation, a host that was down can still have the CA of an earlier phase.
+    private EtcdHostException? CaRefusal(ClusterFacts facts)
+    {
+        if (facts.Staged.IsRotatingCa || facts.IsForeign(Member) || facts.HostOf(Member) is not { } host
+            || facts.TrustsStagedCa(host) != false)
+        {
+            return null;
+        }
+
+        string path = Member.PathOf(facts.Topology, KubeadmCertificates.CaCertificateFile);
+        return new(EtcdError.HostCaMismatch, host.HostName, path) { Subject = Member };
+    }
+}
+
+/// <summary>A new name or a new address for a member that keeps its data.</summary>
+internal sealed record ChangeMemberRequest(EtcdMember Member, EtcdMember Changed)
+    : MembershipRequest(ClusterOperation.ChangeMember, [Member])
+{
+    /// <summary>Returns the member's entry, which has the peer URL from before or after the change; null if it has none.</summary>
+    public EtcdQuorumMember? EntryIn(EtcdQuorum cluster) => MemberListRule.Find(cluster, Member) ?? MemberListRule.Find(cluster, Changed);
+
+    /// <summary>Checks whether an interrupted attempt has already written the new peer URL to the member list.</summary>
+    public bool IsAnnounced(ClusterFacts facts) => Member.ClientUrl(facts.Topology) != Changed.ClientUrl(facts.Topology)
+        && EntryIn(facts.Quorum)?.PeerUrls.Contains(Changed.PeerUrl(facts.Topology)) == true;
+
+    public override EtcdHaException? OwnRefusal(ClusterFacts facts)
+    {
+        if (ListRefusal(facts, Member, Changed) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (EntryIn(facts.Quorum) is not { IsLearner: false })
+        {
+            return Mismatch(facts, $"{Member} is not a voting member");
+        }
+
+        return IsAnnounced(facts) ? null : QuorumRefusal(facts, new(EtcdQuorumAction.Restart, Member) { NeedsKubelet = false });
+    }
+
+    public override bool IsReady(ClusterFacts facts) => facts.CanLock && facts.CanChange(Member) && facts.CanRestart(Member);
+}
