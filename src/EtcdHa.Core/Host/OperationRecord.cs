@@ -88,7 +88,7 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
     /// <summary>Returns one line. It has no '|', which separates the fields of a host's answer.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, GetType()).Replace("|", @"\u007c", StringComparison.Ordinal);
 
-    public override string ToString() => "the command that started it";
+    public override string ToString() => "an unreadable record";
 
     protected static bool IsName(string? text) => NameText().IsMatch(text ?? "");
 

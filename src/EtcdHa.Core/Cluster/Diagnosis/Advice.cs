@@ -22,12 +22,19 @@ internal sealed class Advice(ClusterFacts facts)
             Member = member,
             Evidence = TerminalText.Sanitize(AsEvidence(evidence)),
             Runbook = Runbooks.For(id),
-            Actions =
-            [
-                .. OrOtherTool([.. proposals]).Select(AskDuringDataLoss).DistinctBy(p => p.Description)
-                    .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
-            ],
+            Actions = Actions(proposals),
         };
+
+    /// <summary>Returns the proposals that would not be refused, as actions for the operator.</summary>
+    public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
+    [
+        .. OrOtherTool([.. proposals]).Select(AskDuringDataLoss).DistinctBy(p => p.Description)
+            .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
+    ];
+
+    /// <summary>Returns the commands and the manual task that resolve an error about a member.</summary>
+    public IEnumerable<Proposal> Resolve(EtcdHaException error, EtcdMember member)
+        => ErrorProposals.For(this, error).Append(Proposals.Manual(error.RecommendedAction, member));
 
     public bool IsAllowed(Proposal proposal) => ReferenceEquals(Allowed(proposal), proposal);
 

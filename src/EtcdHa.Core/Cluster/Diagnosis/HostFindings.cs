@@ -82,10 +82,10 @@ internal static class HostFindings
         if (check(host.HostName, facts.Topology, member, host.Etcd) is { } danger
             && (isHealthy || NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is null))
         {
-            Proposal manual = Proposals.Manual(danger.RecommendedAction, member);
+            IEnumerable<Proposal> remedy = advice.Resolve(danger, member);
             yield return advice.Finding(
                 DangerousSetting, Warning, member.Name, danger.Message,
-                danger.Id == EtcdError.ForceNewClusterSet ? advice.FirstAllowed(Reinstall(), manual) : [manual]);
+                danger.Id == EtcdError.ForceNewClusterSet ? advice.FirstAllowed([Reinstall(), .. remedy]) : remedy);
         }
 
         if (isHealthy && !host.Etcd.IsKubeletRunning && facts.Topology.ManagedBy != EtcdManager.Systemd)

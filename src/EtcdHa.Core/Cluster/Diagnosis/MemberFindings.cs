@@ -71,8 +71,7 @@ internal static class MemberFindings
         {
             EtcdMemberState.DataUnavailable => advice.Finding(
                 MemberDataUnavailable, Warning, member.Name, status.Reason,
-                Proposals.Manual(
-                    NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host!.Etcd)!.RecommendedAction, member)),
+                advice.Resolve(NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host!.Etcd)!, member)),
             EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),

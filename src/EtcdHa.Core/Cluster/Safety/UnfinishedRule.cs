@@ -4,10 +4,7 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>
-/// Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or membership change. The error message shows the
-/// operator which command to run to finish that operation.
-/// </summary>
+/// <summary>Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or membership change.</summary>
 internal static class UnfinishedRule
 {
     /// <summary>
@@ -85,11 +82,9 @@ internal static class UnfinishedRule
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && RecordedRotation(facts) is not null;
-        string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
-        string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
-            : ". If the staging folder of the CA rotation is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished "
-                + "with an empty staging folder");
-        return isRefused ? Unfinished(facts, "CA rotation", finish, undo) : null;
+        string hint = facts.Staged.IsRotatingCa ? ""
+            : "If its staging folder is lost, rotate the CA again with -AbandonUnfinished and an empty staging folder. ";
+        return isRefused ? Unfinished(facts, "CA rotation", OperationKind.CaRotation, hint) : null;
     }
 
     private static EtcdClusterException? OfUpgrade(ClusterFacts facts, ChangeRequest request)
@@ -107,17 +102,13 @@ internal static class UnfinishedRule
             return null;
         }
 
-        string finish = Recorded(facts, OperationKind.Upgrade) ?? $"Update-EtcdCluster -EtcdVersion {facts.Members.Max(h => h.Version)}";
         if (request.Operation is not (RemoveMember or RepairMember))
         {
-            return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
+            return Unfinished(facts, "upgrade", OperationKind.Upgrade);
         }
 
-        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null
-            : Unfinished(
-                facts, "upgrade",
-                $"{finish} (or, if the last member with the old etcd version is lost, repeat the current command with -FinishUpgrade)",
-                "Update-EtcdCluster -Undo");
+        const string Hint = "If the last member with the old etcd version is lost, repeat this command with -FinishUpgrade. ";
+        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null : Unfinished(facts, "upgrade", OperationKind.Upgrade, Hint);
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
@@ -130,23 +121,19 @@ internal static class UnfinishedRule
             return null;
         }
 
-        string? recorded = Recorded(facts, OperationKind.MemberChange);
-        if (facts.MemberList?.FirstOrDefault(entry => entry.IsLearner) is { } learner)
-        {
-            EtcdMember? member = facts.Topology.Members.FirstOrDefault(m => facts.EntryAt(m) == learner);
-            string undo = $"Remove-EtcdMember {(member is null ? $"-MemberId {learner.Id}" : $"-Member {member}")}";
-            string finish = member is null ? "Add-EtcdMember, with the learner's name and address" : $"Repair-EtcdMember -Member {member}";
-            return Unfinished(facts, "member change", recorded ?? finish, undo);
-        }
-
-        return recorded is not null && operation is not ChangeMember && FreshnessRule.MemberDifferences(facts).Any()
-            ? Unfinished(facts, "member change", recorded, "Remove-EtcdMember, for that member")
-            : null;
+        bool hasLearner = facts.MemberList?.Any(entry => entry.IsLearner) == true;
+        bool isInterrupted = operation is not ChangeMember && Recorded(facts, OperationKind.MemberChange) is not null
+            && FreshnessRule.MemberDifferences(facts).Any();
+        return hasLearner || isInterrupted ? Unfinished(facts, "member change", OperationKind.MemberChange) : null;
     }
 
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
         => facts.Members.Select(h => h.Recorded(kind)?.ToString()).FirstOrDefault(command => command is not null);
 
-    private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)
-        => new(EtcdError.OperationUnfinished, facts.Topology, operation, finish, undo) { Subject = facts.Topology };
+    /// <param name="hint">A sentence about a switch that overrides the refusal, followed by a space.</param>
+    private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, OperationKind kind, string hint = "")
+    {
+        string described = Recorded(facts, kind) is { } command ? $"{operation} ({command})" : operation;
+        return new(EtcdError.OperationUnfinished, facts.Topology, described, hint) { Subject = facts.Topology };
+    }
 }

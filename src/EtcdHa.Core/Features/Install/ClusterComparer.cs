@@ -55,11 +55,11 @@ internal sealed class ClusterComparer(ClusterContext context)
             var differences = new MemberDifferences(
                 facts, facts.Target.Expected() with { KubeadmConfig = config }, context.Clock.GetUtcNow());
             IEnumerable<EtcdDifference> own = HostComponent.All.SelectMany(component => component.Compare(differences));
-            if (await UnfinishedUpgradeAsync(facts, cancellationToken) is { } upgrade)
+            if (await AwaitsUpgradeAsync(facts, cancellationToken))
             {
                 context.Events.Warning(
                     $"{facts.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
-                    + $"The upgrade was started with {upgrade}. For the next step, run Get-EtcdCluster.");
+                    + "To finish the upgrade or roll it back, follow Get-EtcdCluster.");
                 own = own.Where(row => !DependsOnVersion(row, facts));
             }
 
@@ -76,17 +76,16 @@ internal sealed class ClusterComparer(ClusterContext context)
         return rows;
     }
 
-    // If an etcd upgrade was interrupted before it reached this member, returns its record. Otherwise, returns null.
-    // Until the upgrade is finished, the member's old etcd image is not reported as a difference from the topology.
-    private async Task<OperationRecord?> UnfinishedUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
+    // Until an interrupted upgrade is finished, a member's old image is not a difference from the topology.
+    private async Task<bool> AwaitsUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))
         {
-            return null;
+            return false;
         }
 
         HostSession session = await context.Hosts.OpenAsync(facts.Member, cancellationToken);
-        return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).FirstOrDefault(r => r.Kind == OperationKind.Upgrade);
+        return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).Any(record => record.Kind == OperationKind.Upgrade);
     }
 
     private static bool DependsOnVersion(EtcdDifference row, MemberFacts facts) => row.Kind switch

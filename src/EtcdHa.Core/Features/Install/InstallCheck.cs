@@ -159,8 +159,8 @@ internal sealed record InstallCheck
 
         if (!AcceptsAlarms && rows.Any(IsOnlyFull))
         {
-            context.Events.Warning("The cluster rejects writes, because the NOSPACE alarm is active. Free space or raise the quota, "
-                + $"then run: {CommandText.For(topology, "Clear-EtcdAlarm")}");
+            context.Events.Warning("The cluster rejects writes, because the NOSPACE alarm is active. "
+                + $"For the next step, run: {CommandText.For(topology, "Get-EtcdCluster")}");
         }
 
         if (rows.All(IsEnough))

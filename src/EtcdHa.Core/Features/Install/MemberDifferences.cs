@@ -64,7 +64,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     /// <summary>Returns the ways in which the host's etcd manifest, manifest folder and etcd process differ from the topology.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
     {
-        const string Stopped = "stopped by Stop-EtcdMember (run Start-EtcdMember to start it)";
+        const string Stopped = "stopped by Stop-EtcdMember";
         return facts.Etcd.Stopped is null ? OfManifestFolder()
             : [Row(EtcdDifferenceKind.Process, "etcd", Running, Stopped, EtcdCheckSeverity.Warning)];
     }
@@ -144,7 +144,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         => file.NotAfter is { } end && end >= now && end < now + CertificateReview.ExpiryWarningPeriod
             ? [Row(
                 EtcdDifferenceKind.Certificate, file.Path,
-                "30 days or more" + (file.Path.EndsWith("/ca.crt", StringComparison.Ordinal) ? "" : " (Update-EtcdCertificate renews it)"),
+                "30 days or more",
                 $"expires {CertificateChecks.Time(end)}", EtcdCheckSeverity.Warning)]
             : [];
 

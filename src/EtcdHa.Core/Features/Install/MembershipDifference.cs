@@ -21,9 +21,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
                 .Select(r => new MembershipDifference(r.Member!, "cluster ID", "the topology's cluster", r.Warning)),
             .. members is null ? [] : topology.Members.SelectMany(member => OfMember(topology, member, members)),
             .. foreign.Select(f => new MembershipDifference(
-                anyone, f.Name.Length == 0 ? f.Id : f.Name,
-                $"not a member (Remove-EtcdMember -MemberId {f.Id} removes it)",
-                $"member {f.Id} at {string.Join(',', f.PeerUrls)}")),
+                anyone, f.Name.Length == 0 ? f.Id : f.Name, "not a member", $"member {f.Id} at {string.Join(',', f.PeerUrls)}")),
         ];
     }
 
@@ -37,13 +35,11 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
         string url = member.PeerUrl(topology);
         if (members.FirstOrDefault(m => Matches(topology, member, m)) is not { } found)
         {
-            yield return new(member, member.Name, $"a member at {url} (Repair-EtcdMember adds it)", "not a member");
+            yield return new(member, member.Name, $"a member at {url}", "not a member");
         }
         else if (found.Name.Length == 0)
         {
-            yield return new(
-                member, member.Name, "started (Repair-EtcdMember starts it)",
-                $"member {found.Id} was added to the cluster but has not started");
+            yield return new(member, member.Name, "started", $"member {found.Id} was added to the cluster but has not started");
         }
         else
         {
@@ -54,8 +50,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
 
             if (found.IsLearner)
             {
-                yield return new(
-                    member, member.Name, "a voting member (Repair-EtcdMember promotes it)", $"member {found.Id} is a learner");
+                yield return new(member, member.Name, "a voting member", $"member {found.Id} is a learner");
             }
         }
     }

@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Features.Status;
@@ -15,15 +17,21 @@ internal static class ErrorAdvice
         or OperationUnfinished or RemovalBreaksQuorum or PlanBreaksQuorum or QuorumAtRisk or ClusterUnhealthy or DataInconsistent
         or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
         or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown
-        or UpgradeRefused or DataComparisonFailed || AccessFindings.IsAuthError(error.Message);
+        or UpgradeRefused or DataComparisonFailed or RestoreMemberListMismatch or ForceNewClusterSet or MemberListChanged
+        or PeerCertificateExpired || ErrorProposals.Exist(error) || AccessFindings.IsAuthError(error.Message);
 
-    public static void Add(EtcdHaException error, EtcdClusterStatus status)
+    public static void Add(EtcdHaException error, ClusterFacts facts)
     {
-        error.Findings = status.Findings;
-        if (status.NextSteps.Count > 0)
+        var advice = new Advice(facts);
+        error.Findings = ClusterDiagnosis.Of(facts);
+        EtcdAction[] steps =
+        [
+            .. advice.Actions(ErrorProposals.For(advice, error)).Concat(ClusterDiagnosis.NextSteps(error.Findings))
+                .DistinctBy(step => step.Command.Length > 0 ? step.Command : step.Description).Take(MaxSteps),
+        ];
+        if (steps.Length > 0)
         {
-            error.RecommendedAction = string.Join(
-                '\n', [error.RecommendedAction, "Next steps:", .. StatusSummary.Steps(status.NextSteps.Take(MaxSteps))]);
+            error.RecommendedAction = string.Join('\n', [error.RecommendedAction, "Next steps:", .. StatusSummary.Steps(steps)]);
         }
     }
 }

@@ -76,7 +76,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
         if (new StagedRotation(new(cluster.StagingPath)).CurrentPhase is { } phase)
         {
             cluster.Pipeline.WriteWarning($"A CA rotation is in progress in {cluster.Topology}, in phase {phase}. "
-                + "Run Update-EtcdCertificateAuthority to finish it, or add -Undo to roll it back.");
+                + "Get-EtcdCluster shows how to finish it.");
         }
 
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };

@@ -309,7 +309,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         {
             pipeline.WriteWarning(
                 $"{row.Member}: its server certificate expires {Display.Moment(row.CertificateNotAfter!.Value)}. "
-                + "Run Get-EtcdCertificate to list all certificates, and Update-EtcdCertificate to renew them.");
+                + "Run Get-EtcdCertificate to list all certificates. Get-EtcdCluster shows how to renew them.");
         }
 
         WriteFinalResult(pipeline, rows.All(row => row.Healthy));

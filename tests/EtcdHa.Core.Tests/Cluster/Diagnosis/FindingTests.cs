@@ -157,7 +157,7 @@ public sealed class FindingTests
     {
         ClusterFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
 
-        Wording.Mentions(ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description, "Clear-EtcdAlarm -Recover");
+        Wording.Mentions(ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description, $"Clear-EtcdAlarm '{facts.Topology.Path}' -Recover");
     }
 
     [Theory]
@@ -272,6 +272,18 @@ public sealed class FindingTests
         Assert.Equal($"Copy-EtcdMemberFiles '{facts.Topology.Path}' -Member infra2 -ReplaceCa", step.Command);
     }
 
+    [Theory]
+    [InlineData(EtcdManager.EtcdHa, true)]
+    [InlineData(EtcdManager.Kubeadm, false)]
+    public void An_error_recommends_a_command_only_if_the_command_would_not_be_refused(EtcdManager manager, bool isRecommended)
+    {
+        EtcdClusterException error = new(EtcdError.DefragmentationTooSlow, "infra0", 90);
+
+        ErrorAdvice.Add(error, Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } });
+
+        Assert.Equal(isRecommended, error.RecommendedAction.Contains("Optimize-EtcdDatabase", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void D15_Without_a_quorum_the_remedy_of_a_member_is_not_a_repair() => Assert.All(
         MemberStatuses.Of(ModelFacts.Of(new([Up, Wiped, Wiped]))),
@@ -296,7 +308,7 @@ public sealed class FindingTests
     {
         var error = new EtcdHostException(EtcdError.MemberDataMissing, "host", "infra2");
 
-        ErrorAdvice.Add(error, ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Wiped]))));
+        ErrorAdvice.Add(error, ModelFacts.Of(new([Up, Up, Wiped])));
 
         Assert.True(ErrorAdvice.Applies(error));
         Assert.Contains(error.Findings, f => f.Id == MemberDataLost);

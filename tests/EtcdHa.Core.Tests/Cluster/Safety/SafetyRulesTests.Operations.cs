@@ -383,7 +383,7 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd(allowed), 2);
         AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd([.. allowed, RemoveMember, RepairMember]), 0);
         AssertAllows(UnfinishedRule.OfOthers, With(Healthy(), Host(Three with { ImageTag = "3.5.15-0" }, 2)));
-        Assert.Contains("-EtcdVersion 3.5.16", Text(UnfinishedRule.OfOthers, held, Install));
+        Assert.DoesNotContain("Update-EtcdCluster", Text(UnfinishedRule.OfOthers, held, Install));
         Assert.DoesNotContain("-FinishUpgrade", Text(UnfinishedRule.OfOthers, held, Install));
         Assert.Contains("-EtcdVersion 3.5.99", Text(UnfinishedRule.OfOthers, recorded, Install));
     }
@@ -399,8 +399,8 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(UnfinishedRule.OfOthers, learner, Unfinished, AllButRoutineAnd(allowed));
         AssertRefuses(UnfinishedRule.OfOthers, With(grown, recording), Unfinished, AllButRoutineAnd([.. allowed, ChangeMember]));
         AssertAllows(UnfinishedRule.OfOthers, grown);
-        Assert.Matches("Repair-EtcdMember -Member infra2.*Remove-EtcdMember -Member infra2", Text(UnfinishedRule.OfOthers, learner, Install));
-        Assert.Matches("Add-EtcdMember.*-MemberId 4", Text(UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Install));
+        Assert.DoesNotContain("-EtcdMember", Text(UnfinishedRule.OfOthers, learner, Install));
+        AssertRefuses(UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Unfinished, AllButRoutineAnd(allowed));
         Assert.Contains("infra9=10.0.0.99", Text(UnfinishedRule.OfOthers, With(learner, recording), Install));
     }
 
@@ -422,7 +422,7 @@ public sealed partial class SafetyRulesTests
         Assert.Equal(BootstrapRefused, Refusal(With(wiped, Recording(Host(Three, 0), OperationKind.Upgrade)), Install));
         Assert.Equal(Unfinished, Refusal(WithEntry(learner, 1, e => e with { Name = "b" }), Install));
         Assert.Equal(Stale, Refusal(WithEntry(With(Healthy(), Empty(Three, 2)), 1, e => e with { Name = "b" }), Install));
-        Assert.Contains("Update-EtcdCertificateAuthority", Text(SafetyRules.Refusal, With(rotating, old), ChangeMember));
+        Assert.Contains("unfinished CA rotation", Text(SafetyRules.Refusal, With(rotating, old), ChangeMember));
         Assert.Contains("Update-EtcdCluster", Text(SafetyRules.Refusal, With(learner, old), ChangeMember));
     }
 

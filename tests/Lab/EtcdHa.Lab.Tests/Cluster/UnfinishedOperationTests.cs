@@ -112,7 +112,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         folder.RunAndKill(add, spare, "[ -e /etc/kubernetes/pki/etcd/ca.crt ]");
         folder.Succeed("T | Unlock-EtcdHost");
         spare.Root("rm -f /run/etcdha/lock");
-        Assert.Contains($"Add-EtcdMember 'infra3={spare.Address}'", colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains($"-NewMember 'infra3={spare.Address}'", colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {
             ["Add-EtcdMember"] = "MemberListMismatch",
