@@ -34,39 +34,39 @@ internal sealed class ClusterFactsReader(
     public (EtcdClusterClient Usual, EtcdClusterClient Tunneled)? PeerClients { get; init; }
 
     /// <param name="members">The members whose hosts are inspected.</param>
-    public Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
-        => CompleteAsync(token => InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, token), parts, cancellationToken);
+    public async Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
+    {
+        // Stop waiting shortly before the timeout, so that the facts that have arrived can still be reported.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Limits.Cluster * 0.9);
+        Task<ClusterFacts> inspecting = InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, limit.Token);
+        ClusterFacts facts = await WithHistoryAsync(await WithEtcdAsync(inspecting, parts, limit.Token), limit.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+        return facts;
+    }
 
     /// <summary>Queries etcd again, and keeps what is known about the hosts and the staging folder.</summary>
-    public Task<ClusterFacts> RequeryAsync(ClusterFacts known, FactParts parts, CancellationToken cancellationToken)
+    public async Task<ClusterFacts> RequeryAsync(ClusterFacts known, FactParts parts, CancellationToken cancellationToken)
     {
         ClusterFacts facts = new(known.Topology, known.Staged, known.Hosts, clock.GetUtcNow())
         {
             Parts = parts | FactParts.Hosts,
             HostErrors = known.HostErrors,
             HasCommittedData = known.HasCommittedData,
+            UnlistedMembers = known.UnlistedMembers,
         };
-        return CompleteAsync(_ => Task.FromResult(facts), parts, cancellationToken);
-    }
-
-    private async Task<ClusterFacts> CompleteAsync(
-        Func<CancellationToken, Task<ClusterFacts>> inspect, FactParts parts, CancellationToken cancellationToken)
-    {
-        // Stop waiting shortly before the timeout, so that the facts that have arrived can still be reported.
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limits.Cluster * 0.9);
-        ClusterFacts facts = await QueryAsync(inspect(limit.Token), parts, limit.Token);
-        facts = await WithDetailsAsync(facts, parts, limit.Token);
-
-        // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
-        if (parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any())
-        {
-            facts = await WithUidKeysAsync(facts, limit.Token);
-        }
-
-        facts = await WithHistoryAsync(facts, limit.Token);
+        facts = await WithEtcdAsync(Task.FromResult(facts), parts, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return facts;
+    }
+
+    private async Task<ClusterFacts> WithEtcdAsync(Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
+    {
+        ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);
+
+        // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
+        bool needsKeys = parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any();
+        return needsKeys ? await WithUidKeysAsync(facts, cancellationToken) : facts;
     }
 
     private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
@@ -168,11 +168,14 @@ internal sealed class ClusterFactsReader(
         };
     }
 
-    private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
+        ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
-        // During a CORRUPT alarm, only the comparison shows which member may be removed. Different versions compute different hashes.
+        // During a CORRUPT alarm, only the comparison shows which member may be removed. Different versions may compute different hashes,
+        // so their data is compared only if the operator has chosen a member.
         bool isNeeded = parts.HasFlag(FactParts.Comparison) || (parts.HasFlag(FactParts.Quorum) && facts.View.IsCorrupt);
-        if (!isNeeded || !facts.HasQuorum || !facts.View.HasOneVersion)
+        bool isComparable = facts.View.HasOneVersion || (Request is not null && facts.View.IsCorrupt);
+        if (!isNeeded || !facts.HasQuorum || !isComparable)
         {
             return [];
         }

@@ -79,6 +79,9 @@ internal sealed class ClusterGuard(
         if (request.Needs != FactParts.None)
         {
             _facts = await _reader.RequeryAsync(_facts, request.Needs, cancellationToken);
+
+            // A host whose first login failed must still be locked and inspected if it answers later.
+            hosts.Forget();
         }
 
         if ((request with { MayLoseQuorum = mayLoseQuorum }).Refusal(_facts) is { } refusal)

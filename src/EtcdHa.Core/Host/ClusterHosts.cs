@@ -65,6 +65,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// </summary>
     public void Remember(EtcdMember member, EtcdHaException error) => _unreported[KeyOf(member)] = error;
 
+    /// <summary>Discards the saved errors, so that the next <see cref="OpenAsync"/> connects again.</summary>
+    public void Forget() => _unreported.Clear();
+
     /// <summary>
     /// Throws if a member's host belongs to another etcd cluster. Also throws if an earlier inspection of that host
     /// failed (<see cref="Remember"/>).

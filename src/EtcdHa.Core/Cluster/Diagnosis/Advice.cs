@@ -54,7 +54,7 @@ internal sealed class Advice(ClusterFacts facts)
     // While the cluster lacks data, any member may have the last copy of that data.
     private Proposal AskDuringDataLoss(Proposal proposal)
         => proposal is { Condition: EtcdActionCondition.None, Members: [var member] }
-            && proposal.Request?.Operation is ClusterOperation.RepairMember or ClusterOperation.RemoveMember
+            && proposal.Request is RepairMemberRequest or RemoveMemberRequest or UninstallRequest
             && facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
             ? proposal.If(EtcdActionCondition.DataIsUnwanted, $"If the data of {member} is not needed")
             : proposal;

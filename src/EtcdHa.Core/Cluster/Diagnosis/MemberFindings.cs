@@ -174,7 +174,7 @@ internal static class MemberFindings
 
         if (advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch })
         {
-            return [Proposals.ReplaceCa(member)];
+            return [.. advice.FirstAllowed(Proposals.ReplaceCa(member), Proposals.Clear(member))];
         }
 
         if (advice.IsPossible(repair) || facts.AreOthersHealthy(member))

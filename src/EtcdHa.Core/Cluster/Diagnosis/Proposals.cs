@@ -98,6 +98,16 @@ internal sealed class Proposals(ClusterFacts facts)
         return copy.With("ReplaceCa", true) with { DataLoss = "the CA and the certificates that are on the host now" };
     }
 
+    /// <summary>Returns the command that prepares a host with another CA, and with data that the cluster does not use.</summary>
+    public static Proposal Clear(EtcdMember member)
+    {
+        string description = $"Move the files of {member} aside, because its host has another CA.";
+        return OnMembers(description, UninstallCmdlet, new UninstallRequest([member], EndsCluster: false)) with
+        {
+            DataLoss = $"the data of {member}, which is renamed and not deleted",
+        };
+    }
+
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
     {
         // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the

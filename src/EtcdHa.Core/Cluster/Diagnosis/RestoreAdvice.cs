@@ -123,7 +123,8 @@ internal static class RestoreAdvice
             : restore;
     }
 
-    private static bool IsDoubtful(ClusterFacts facts, InspectedHost host) => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
+    private static bool IsDoubtful(ClusterFacts facts, InspectedHost host)
+        => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
 
     // Returns the copies of the data that a restore can use at once, best first.
     private static Source[] Sources(Advice advice)

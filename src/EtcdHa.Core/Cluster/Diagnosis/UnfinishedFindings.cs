@@ -131,9 +131,12 @@ internal static class UnfinishedFindings
         ClusterFacts cluster = advice.Facts;
         if (cluster.Staged.IsRotatingCa)
         {
+            Proposal finish = advice.Commands.OnCluster(
+                "Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
+            Proposal undo = finish.With("Undo", true) with { Description = "Roll back instead." };
             yield return advice.Finding(
                 CaRotationUnfinished, Warning, null, "a CA rotation is unfinished",
-                advice.Commands.OnCluster("Finish the CA rotation.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa));
+                finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old CA"));
         }
         else if (UnfinishedRule.RecordedRotation(cluster) is { } recorded)
         {

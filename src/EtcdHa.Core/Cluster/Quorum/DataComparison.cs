@@ -59,7 +59,7 @@ internal static class DataComparison
     {
         EtcdDataComparison[] blocking =
             [.. rows.Where(r => r.State == EtcdDataState.NoMajority || (r.State == EtcdDataState.Inconsistent && !isReplacement))];
-        return blocking.Length > 0 ? ErrorOf(view, blocking) : null;
+        return view.HasOneVersion && blocking.Length > 0 ? ErrorOf(view, blocking) : null;
     }
 
     /// <summary>

@@ -27,6 +27,9 @@ internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRe
     public override FactParts Needs => FactParts.Quorum;
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts) => QuorumRefusal(facts, new(EtcdQuorumAction.Stop, Targets));
+
+    public override bool IsReady(ClusterFacts facts)
+        => facts.CanLock && Targets.All(facts.CanChange) && facts.Allows(new(EtcdQuorumAction.Stop, Targets));
 }
 
 /// <param name="EndsCluster">Whether the whole cluster is being removed.</param>

@@ -193,13 +193,13 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
             return new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = old };
         }
 
-        EtcdHaException? forcing = facts.HostRefusal(facts.Topology.Members, NextStartRule.ForceNewCluster);
-        if (forcing is not null || IsStarted(facts))
+        if (IsStarted(facts))
         {
-            return forcing;
+            return null;
         }
 
-        return (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
+        return facts.HostRefusal(facts.Topology.Members.Where(m => !ChangesHost || m != Member), NextStartRule.ForceNewCluster)
+            ?? (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
             ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true)
             ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
     }

@@ -92,7 +92,8 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         EtcdClusterClient NewClient(EtcdRoute via)
         {
             HealthProbe probe = new(
-                new EtcdHealthClient(), via == EtcdRoute.Direct ? null : ssh.Connector, targets, directFirst: via == EtcdRoute.DirectThenSsh);
+                new EtcdHealthClient(), via == EtcdRoute.Direct ? null : ssh.Connector, targets,
+                directFirst: via == EtcdRoute.DirectThenSsh);
             bool mayLogIn = options.Parts.HasFlag(FactParts.Hosts) || via != EtcdRoute.Direct;
             return new(probe, mayLogIn ? hosts : null, stagingPath, options.Limits.Member);
         }

@@ -52,7 +52,8 @@ public sealed class UninstallEtcdClusterCommand : WholeClusterCommand
 
     private protected override string Activity => "Uninstalling the cluster";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new UninstallRequest(members, EndsCluster: true);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new UninstallRequest(members, EndsCluster: true);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new UninstallProcedure(context, new(members, EndsCluster: true));

@@ -60,7 +60,8 @@ public sealed class UninstallEtcdMemberCommand : ProcedureCommand
 
     private protected override string Activity => "Uninstalling members";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new UninstallRequest(members, EndsCluster: false);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
+        => new UninstallRequest(members, EndsCluster: false);
 
     private protected override void Check(EtcdTopology topology)
     {

@@ -6,6 +6,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Transport.Ssh;
 using static EtcdHa.EtcdClusterState;
@@ -282,6 +283,33 @@ public sealed class FindingTests
         ErrorAdvice.Add(error, Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } });
 
         Assert.Equal(isRecommended, error.RecommendedAction.Contains("Optimize-EtcdDatabase", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_member_is_not_advised_to_stop_while_the_cluster_needs_it_for_the_quorum()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
+        EtcdHostException error = new(EtcdError.DataDirectoryReplaced, "infra0", 1, "/data") { Subject = facts.Topology.Members[0] };
+
+        ErrorAdvice.Add(error, facts);
+
+        Assert.DoesNotContain("Stop-EtcdMember", error.RecommendedAction, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_would_force_a_new_cluster_can_be_replaced_only_by_a_new_host()
+    {
+        ClusterFacts facts = WithLastHost(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited }])), host => host with
+        {
+            Etcd = host.Etcd with
+            {
+                Manifest = host.Etcd.Manifest!.Replace("    - etcd\n", "    - etcd\n    - --force-new-cluster\n", StringComparison.Ordinal),
+            },
+        });
+        EtcdMember member = facts.Topology.Members[2];
+
+        Assert.Equal(EtcdError.ForceNewClusterSet, new RepairMemberRequest(member, member).Refusal(facts)?.Id);
+        Assert.Null(new RepairMemberRequest(member, member.OnHost("10.0.0.99")).Refusal(facts));
     }
 
     [Fact]

@@ -423,7 +423,7 @@ public sealed partial class SafetyRulesTests
         Assert.Equal(Unfinished, Refusal(WithEntry(learner, 1, e => e with { Name = "b" }), Install));
         Assert.Equal(Stale, Refusal(WithEntry(With(Healthy(), Empty(Three, 2)), 1, e => e with { Name = "b" }), Install));
         Assert.Contains("unfinished CA rotation", Text(SafetyRules.Refusal, With(rotating, old), ChangeMember));
-        Assert.Contains("Update-EtcdCluster", Text(SafetyRules.Refusal, With(learner, old), ChangeMember));
+        Assert.Contains("unfinished upgrade", Text(SafetyRules.Refusal, With(learner, old), ChangeMember));
     }
 
     private static void AssertRefuses(Rule rule, ClusterFacts facts, string errorId, ClusterOperation[] refused, int? target = null)

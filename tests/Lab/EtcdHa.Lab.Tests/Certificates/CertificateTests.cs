@@ -1,5 +1,4 @@
 using EtcdHa.Lab.Tests.Lab;
-using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -30,7 +29,7 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
             Assert.All(soon, row => Assert.Equal((EtcdCertificateState.Expiring, 9, "01020304"), (row.State, row.DaysLeft, row.SerialNumber)));
             ScriptResult health = Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet").RequireNoErrors();
             Assert.Equal([true], health.As<bool>());
-            Assert.Matches($"^{Hosts[1].Name}: .*Update-EtcdCertificate ", Assert.Single(health.Warnings));
+            Assert.Matches($"^{Hosts[1].Name}: .*Get-EtcdCluster shows how to renew", Assert.Single(health.Warnings));
         }
         finally
         {

@@ -39,7 +39,10 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             $"{Stop}; sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :; rm -r /var/lib/etcd; mv /var/lib/etcd.disk /var/lib/etcd; {Start}");
 
         Assert.Equal("DataUnavailable", All<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").Single().State.ToString());
-        Assert.Equal(EtcdRecoveryMethod.Start, All<EtcdRecoveryOption>("Get-EtcdRecoveryOption").Single().Method);
+        Assert.Collection(
+            All<EtcdRecoveryOption>("Get-EtcdRecoveryOption"),
+            stop => Assert.StartsWith("Stop-EtcdMember", stop.Command, StringComparison.Ordinal),
+            mount => Assert.Equal((EtcdRecoveryMethod.Start, ""), (mount.Method, mount.Command)));
         Assert.Contains(
             Run($"$topology | Test-EtcdHost -Member {host.Name} -StagingPath $staging").As<EtcdHostCheck>(),
             row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });

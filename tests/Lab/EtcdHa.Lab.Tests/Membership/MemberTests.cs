@@ -20,7 +20,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         // The advice quotes an ID that starts with a digit, because PowerShell could read it as a number.
         Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", other.Remedy);
-        Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Expected);
+        Assert.Matches($"^member {id} ", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Actual);
         Assert.Equal("MemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
 
         Assert.Empty(Run<object>($"$topology | {removes} -StagingPath $staging -WhatIf"));
