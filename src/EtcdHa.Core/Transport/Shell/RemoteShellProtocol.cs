@@ -53,12 +53,11 @@ internal static class RemoteShellProtocol
     // a script arrives later, the loop exits without running that script.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
-        while read -r turn; do
+        while read -r marker; do
             uptime
             [ "$up" -lt $((${began:=$up} + 5)) ] || exit 0
-            marker=$(printf %s "$turn" | base64 -d)
             sh -c {{ReadFrame}} "$marker" || exit
-            until read -r line || exit 0; [ "$line" = "$turn" ]; do :; done
+            until read -r line || exit 0; [ "$line" = "$marker" ]; do :; done
             printf '%s next\n' "$marker" >&2
             printf '%s next\n' "$marker"
         done
@@ -77,7 +76,7 @@ internal static class RemoteShellProtocol
         string otherwise = sudo?.Mode == EtcdSudoMode.None ? $"exit {NotRoot}" : ViaSudo;
         return sudo is null or { SendsPassword: true }
             ? $"env LC_ALL=C sh -c {ReadFrame} {marker}"
-            : $"""env LC_ALL=C sh -c 'if [ "$(id -u)" = 0 ]; then exec sh -c "$0" "$2"; else {otherwise}; fi' """
+            : $"""sh -c 'export LC_ALL=C; if [ "$(id -u)" = 0 ]; then exec sh -c "$0" "$2"; else {otherwise}; fi' """
                 + $"{ReadFrame} {Enter} {marker}";
     }
 
@@ -133,9 +132,14 @@ internal static class RemoteShellProtocol
     /// reads and runs the scripts.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
-        ReadOnlyMemory<byte>[] opening = isFirst ? [Encoding.UTF8.GetBytes(Turns)] : [];
-        byte[] name = Encoding.ASCII.GetBytes(marker);
-        return Lines([.. opening, name, .. Parts(script, marker), name]);
+        byte[] opening = isFirst ? Lines([Encoding.UTF8.GetBytes(Turns)]) : [];
+        byte[] name = Encoding.ASCII.GetBytes(marker + "\n");
+        byte[] parts = Lines(Parts(script, marker));
+        byte[] lines = [.. opening, .. name, .. parts, .. name];
+
+        // The script's inputs may be private keys.
+        Array.Clear(parts);
+        return lines;
     }
 
     /// <summary>Returns the line that a <see cref="RootShell"/> prints on stdout and stderr when it is ready for the next script.</summary>
