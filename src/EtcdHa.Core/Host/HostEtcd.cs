@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Text;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
@@ -24,18 +23,18 @@ internal sealed record HostEtcd(
     // work, because a copy made with "with" would keep the old value.
     private static readonly ConditionalWeakTable<HostEtcd, ParsedManifest> Manifests = [];
 
-    private static readonly string ManifestScript = $$"""
-        if [ -e {{MemberSteps.ManifestPath}} ]; then printf 'manifest|%s\n' "$(head -c 65536 {{MemberSteps.ManifestPath}} | base64 -w0)"
-        elif [ -e {{MemberSteps.StoppedManifestPath}} ]; then
-            printf 'stopped|%s\n' "$(head -c 65536 {{MemberSteps.StoppedManifestPath}} | base64 -w0)"
-        fi
-        """;
+    private static readonly FileRead ManifestFile = new(FileReadKind.LinkedText, MemberSteps.ManifestPath);
+    private static readonly FileRead StoppedFile = new(FileReadKind.LinkedText, MemberSteps.StoppedManifestPath);
 
     /// <summary>The query for the member's manifest. The result is null if there is no manifest.</summary>
-    public static HostQuery<string?> ManifestQuery { get; } = new(ManifestScript, answer => Text(answer, "manifest"));
+    public static HostQuery<string?> ManifestQuery { get; } = new("", answer => answer.Files[ManifestFile])
+    {
+        Files = [ManifestFile, StoppedFile],
+    };
 
     /// <summary>The query for the manifest that Stop-EtcdMember moved aside. The result is null if the member is not stopped.</summary>
-    public static HostQuery<string?> StoppedQuery { get; } = new(ManifestScript, answer => Text(answer, "stopped"));
+    public static HostQuery<string?> StoppedQuery { get; }
+        = ManifestQuery with { Read = answer => answer.Files[ManifestFile] is null ? answer.Files[StoppedFile] : null };
 
     /// <summary>
     /// The text of the manifest that Stop-EtcdMember moved out of the static pod folder; null if the member is not stopped.
@@ -111,7 +110,6 @@ internal sealed record HostEtcd(
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
         HostQuery<ManifestVolumes> volumes = ManifestVolumes.Query(topology);
         return new("", answer => new(
             answer.Of(processes),
@@ -123,14 +121,14 @@ internal sealed record HostEtcd(
             Stopped = answer.Of(StoppedQuery),
             IsKubeletDisabled = answer.State.Units[MemberSteps.KubeletUnit].UnitFileState == "disabled",
             DataIds = answer.Of(data).Metadata,
-            LacksDataFiles = answer.Of(size) is null || answer.Of(data).WrittenAt is null,
+            LacksDataFiles = answer.Of(data).DatabaseSize is null || answer.Of(data).WrittenAt is null,
             Volumes = answer.Of(volumes),
             MissingMount = answer.Of(data).MissingMount,
             Kubeconfig = answer.Of(KubernetesNode.KubeconfigQuery),
         })
         {
             Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
-            Needs = [ManifestQuery, processes, data, size, volumes, KubernetesNode.KubeconfigQuery],
+            Needs = [ManifestQuery, processes, data, volumes, KubernetesNode.KubeconfigQuery],
         };
     }
 
@@ -145,9 +143,6 @@ internal sealed record HostEtcd(
             pod?.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]),
             manifest is not null && ManifestDifference.ImageOf(manifest) is { } image ? EtcdImage.VersionIn(image) : null);
     }
-
-    private static string? Text(HostAnswer answer, string name)
-        => answer.Value(name) is { } text ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null;
 
     private sealed record ParsedManifest(ObservedPod? Pod, EtcdCommandLine? Running, EtcdCommandLine? NextStart, Version? Version);
 }

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Host;
 /// only once.
 /// </summary>
 /// <param name="Script">A shell script whose output is parsed as a <see cref="RemoteAnswer"/>. The script may use the shell variables and
-/// functions that <see cref="StatScript.Identity"/> defines, but not those of any other script.</param>
+/// functions of <see cref="StatScript.Identity"/> and <see cref="StatScript.Functions"/>, but not those of any other script.</param>
 internal record HostQuery(string Script)
 {
     /// <summary>When several query scripts run on a host in one batch, this line is printed before the output of each script.</summary>
@@ -19,6 +19,12 @@ internal record HostQuery(string Script)
     /// The paths and systemd units that this query inspects on the host. Their states are returned in <see cref="HostAnswer.State"/>.
     /// </summary>
     public IReadOnlyList<HostStep> Steps { get; init; } = [];
+
+    /// <summary>The files whose contents are returned in <see cref="HostAnswer.Files"/>. They are read before any script runs.</summary>
+    public IReadOnlyList<FileRead> Files { get; init; } = [];
+
+    /// <summary>The systemd units whose properties the script reads with the shell function <c>property</c>.</summary>
+    public IReadOnlyList<string> Units { get; init; } = [];
 
     /// <summary>The queries that this query depends on. Their results are needed to parse the result of this query.</summary>
     public IReadOnlyList<HostQuery> Needs { get; init; } = [];
@@ -42,9 +48,12 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     /// <summary>The output of each query script that ran on the host, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The content of each requested file: null if the file is missing, and empty if it cannot be read.</summary>
+    public IReadOnlyDictionary<FileRead, string?> Files { get; init; } = new Dictionary<FileRead, string?>();
+
     /// <summary>
     /// Combines a host's response to a query with an earlier response from the same host (<paramref name="known"/>). The earlier response
-    /// supplies the state of any path or systemd unit that the new response lacks. It also supplies the output of the scripts that are
+    /// supplies any path, file or systemd unit that the new response lacks. It also supplies the output of the scripts that are
     /// listed in <paramref name="scripts"/>.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
@@ -54,6 +63,7 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
             Paths = State.Paths.UnionBy(known.State.Paths, p => p.Key).ToDictionary(),
             Units = State.Units.UnionBy(known.State.Units, u => u.Key).ToDictionary(),
         },
+        Files = Files.UnionBy(known.Files, f => f.Key).ToDictionary(),
         Text = Text + string.Concat(scripts.Select(known.Parts.GetValueOrDefault)),
     };
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Locks;
@@ -90,17 +91,20 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         IEnumerable<string> targets = all.SelectMany(q => q.Steps).Where(s => s is not UnitStep).Select(s => s.Target);
         string[] paths = [.. targets.Concat(unitSteps.SelectMany(u => u.ConfiguredBy)).Distinct()];
         string[] units = [.. unitSteps.Select(u => u.Unit).Distinct()];
-        string[] scripts = [.. all.Select(q => q.Script).Where(s => s.Length > 0).Distinct()];
+        FileRead[] files = [.. all.SelectMany(q => q.Files).Distinct()];
+        HostQuery[] scripted = [.. all.Where(q => q.Script.Length > 0).DistinctBy(q => q.Script)];
         if (known is null)
         {
-            return await InspectAsync(paths, units, scripts, mayFail, cancellationToken);
+            return await InspectAsync(paths, units, files, scripted, mayFail, cancellationToken);
         }
 
-        (paths, units) = ([.. paths.Except(known.State.Paths.Keys)], [.. units.Except(known.State.Units.Keys)]);
-        string[] open = [.. scripts.Except(known.Parts.Keys)];
-        HostAnswer rest = paths.Length + units.Length + open.Length == 0
-            ? new(known.State, "") : await InspectAsync(paths, units, open, mayFail, cancellationToken);
-        return rest.With(known, scripts);
+        paths = [.. paths.Except(known.State.Paths.Keys)];
+        units = [.. units.Except(known.State.Units.Keys)];
+        files = [.. files.Except(known.Files.Keys)];
+        HostQuery[] open = [.. scripted.Where(q => !known.Parts.ContainsKey(q.Script))];
+        HostAnswer rest = paths.Length + units.Length + files.Length + open.Length == 0
+            ? new(known.State, "") : await InspectAsync(paths, units, files, open, mayFail, cancellationToken);
+        return rest.With(known, scripted.Select(q => q.Script));
     }
 
     /// <summary>
@@ -194,11 +198,17 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     private async Task<HostAnswer> InspectAsync(
-        string[] paths, string[] units, string[] scripts, bool mayFail, CancellationToken cancellationToken)
+        string[] paths, string[] units, FileRead[] files, HostQuery[] scripted, bool mayFail, CancellationToken cancellationToken)
     {
-        string script = StatScript.Script(paths, units) + HostLockScript.ChangeCounterQuery + HostQuery.Join(scripts, mayFail);
+        string[] scripts = [.. scripted.Select(q => q.Script)];
+        string script = StatScript.Script(paths, units, scripted.SelectMany(q => q.Units)) + HostLockScript.ChangeCounterQuery
+            + FileRead.Script(files) + HostQuery.Join(scripts, mayFail);
         RemoteOutput output = await RunAsync("inspect the host", script, QueryTimeout, cancellationToken, repeatable: true);
-        RemoteAnswer answer = output.ThrowIfFailed().Answer;
+
+        // Keep the contents of files out of the answer's text, which error messages quote.
+        ILookup<bool, string> isContent = Encoding.UTF8.GetString(output.ThrowIfFailed().Output.Span).Split('\n')
+            .ToLookup(line => line.StartsWith(FileRead.ContentPrefix, StringComparison.Ordinal));
+        RemoteAnswer answer = new(output.Host, TerminalText.Sanitize(string.Join('\n', isContent[false])));
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
@@ -208,6 +218,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {
+            Files = FileRead.Parse(files, answer, isContent[true]),
             Parts = !mayFail && parts.Length == scripts.Length ? scripts.Zip(parts).ToDictionary() : [],
         };
     }

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Host;
 
@@ -7,19 +7,8 @@ namespace EtcdHa.Core.Host;
 /// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
-    // Defines a shell function that prints a text file of up to 64 KiB, which is enough for every text file that EtcdHa writes. The
-    // function skips symbolic links, because a link to a private key would make EtcdHa display and save that key. The SSH user could still
-    // replace a file in their home directory with a link just after this check. Files in that directory are therefore read as the SSH user,
-    // not as root.
-    private const string TextFunction = """
-        text() {
-            case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac
-            if [ -f "$p" ] && [ ! -L "$p" ] && [ "$(stat -c %s -- "$p")" -le 65536 ]; then
-                printf 'text|%s\n' "$($as base64 -w0 -- "$p")"
-            else echo 'text|'; fi
-        }
-
-        """;
+    // Enough for every text file that EtcdHa writes.
+    private const int MaximumTextLength = 64 << 10;
 
     public EtcdMember Member => Target.Member;
     public HostState State => Answer.State;
@@ -35,15 +24,16 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
     }
 
     /// <summary>
-    /// Returns a query that reads the given text files from a host. The query's result maps each path to the file's content. Missing files
-    /// and files over 64 KiB are omitted.
+    /// Returns a query that reads the given text files from a host. The query's result maps each path to the file's content. Missing files,
+    /// symbolic links and files over 64 KiB are omitted.
     /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, string>> TextsOf(IReadOnlyList<string> paths)
-        => new(TextFunction + string.Concat(paths.Select(path => $"text {PosixShell.Quote(path)}\n")), answer =>
-        {
-            string[] found = answer.Values("text");
-            return found.Length != paths.Count ? throw answer.Unreadable()
-                : paths.Zip(found).Where(p => p.Second.Length > 0)
-                    .ToDictionary(p => p.First, p => RemoteText.Decode(Convert.FromBase64String(p.Second)));
-        });
+    {
+        FileRead[] files = [.. paths.Distinct().Select(path => new FileRead(FileReadKind.Text, path))];
+        return new("", Read) { Files = files };
+
+        Dictionary<string, string> Read(HostAnswer answer) => files
+            .Where(file => answer.Files[file] is { Length: > 0 and <= MaximumTextLength })
+            .ToDictionary(file => file.Path, file => TerminalText.Sanitize(answer.Files[file]!));
+    }
 }

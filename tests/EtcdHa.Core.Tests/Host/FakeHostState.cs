@@ -30,9 +30,15 @@ internal static class FakeHostState
     public static void EmulateBackupTimer(this TestHost host) => host.Install("systemctl", $$"""
         state() { printf 'LoadState=loaded\nActiveState=%s\nSubState=dead\nUnitFileState=enabled\nMainPID=0\n' "$1"; }
         case $* in
-            show*NextElapse* | show*NeedDaemonReload*) exit ;;
-            show*backup.timer) if [ -e {{TimerState}} ]; then state active; else state inactive; fi; exit ;;
-            show*backup.service) state inactive; exit ;;
+            show*etcdha-backup.*)
+                for unit; do
+                    case $unit in
+                        *backup.timer) if [ -e {{TimerState}} ]; then state active; else state inactive; fi; echo ;;
+                        *backup.service) state inactive; echo ;;
+                        *.service) cat {{host.Root}}/unit; echo ;;
+                    esac
+                done
+                exit ;;
             restart*backup.timer) : > {{TimerState}}; exit ;;
             disable*backup.timer) rm -f {{TimerState}}; exit ;;
         esac

@@ -1,5 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
@@ -65,12 +66,12 @@ public sealed class HostAnswerFuzzTests
     [Fact]
     public void Readers_of_what_scripts_print_throw_the_typed_error_only()
     {
-        string[] names = ["etcd/ca.crt", "etcd/ca.key"];
         Prop.ForAll(Text.ToArbitrary(), text =>
             TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]))
             && TypedOnly(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []))
             && TypedOnly(() => StatScript.ReadUnitLine(Answer(text)))
-            && TypedOnly(() => MemberFilesInspection.Read(Answer(text), names))
+            && TypedOnly(() => PlacedKey.Read(Answer(text), ""))
+            && TypedOnly(() => FileRead.Parse([new(FileReadKind.Text, "/etc/a")], Answer(text), []))
             && TypedOnly(() => DataDirectoryState.Read(Answer(text), Samples.Page()))
             && TypedOnly(() => RuntimeFacts.Read(text))
             && TypedOnly(() => KubeletJournal.Excerpt(text))

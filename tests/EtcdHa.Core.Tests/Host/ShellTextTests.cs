@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
@@ -21,7 +22,10 @@ public sealed partial class ShellTextTests
     {
         { "paths", StatScript.Script([Hostile, "~/" + Hostile], []) },
         { "units", StatScript.Script([], [Hostile]) },
-        { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>(), name => $"{Hostile}/{name}").Script },
+        { "files", FileRead.Script([new(FileReadKind.Text, Hostile), new(FileReadKind.Certificates, Hostile)]) },
+        { "certificate", PlacedCertificate.Query(Hostile).Script },
+        { "key", PlacedKey.Query(Hostile).Script },
+        { "space", DiskSpace.Query(Hostile).Script },
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
         { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}")) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },

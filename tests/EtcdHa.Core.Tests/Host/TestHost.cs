@@ -235,7 +235,9 @@ internal sealed class TestHost : IAsyncDisposable
         Install("systemctl", $$"""
             [ "$1" = show ] || echo "$*" >> {{Root}}/systemctl.log
             case $1 in
-                show) cat {{Root}}/unit ;;
+                show) cat {{Root}}/unit
+                    while [ $# -gt 0 ] && [ "$1" != -- ]; do shift; done
+                    while [ $# -gt 2 ]; do echo; cat {{Root}}/unit; shift; done ;;
                 is-enabled) grep -q '^UnitFileState=enabled' {{Root}}/unit ;;
                 enable) sed -i s/^UnitFileState=.*/UnitFileState=enabled/ {{Root}}/unit ;;
                 restart) . {{Root}}/restart ;;

@@ -123,8 +123,7 @@ internal sealed partial record InspectedHost(
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-        HostQuery<long?> size = DataDirectoryState.SizeQuery(topology);
-        HostQuery<long?> free = If(FactParts.DiskSpace, DataDirectoryState.FreeSpaceQuery(topology));
+        HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDirectory));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
         HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
@@ -136,7 +135,7 @@ internal sealed partial record InspectedHost(
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                size, free, holder, timer, kubelet, files, restoreBytes, damage,
+                free, holder, timer, kubelet, files, restoreBytes, damage,
             ],
         };
 
@@ -148,8 +147,8 @@ internal sealed partial record InspectedHost(
             {
                 AppliedSettings = answer.Of(decisions),
                 Data = answer.Of(data),
-                DatabaseSize = answer.Of(size),
-                FreeBytes = answer.Of(free),
+                DatabaseSize = answer.Of(data).DatabaseSize,
+                FreeBytes = answer.Of(free)?.FreeBytes,
                 LockHolder = answer.Of(holder),
                 BackupTimer = answer.Of(timer),
                 KubeletUnit = answer.State.Units[MemberSteps.KubeletUnit],

@@ -65,6 +65,6 @@ internal static class CertificateReissue
         HostAnswer answer = await session.QueryAsync([MemberFilesChecker.Query(target, expected, default)], cancellationToken);
         IReadOnlyList<StagedFile> staged =
             StagedMember.ReadFiles(context.Staging, member, StagedMember.PlannedFiles(context.Staging, member, includeCaKey: false));
-        return HostKeys.Missing(target, PlannedFile.Of(staged), answer, KubeadmCertificates.FilesOf(includeCaKey: false)).Any();
+        return HostKeys.Missing(target, PlannedFile.Of(staged), answer).Any();
     }
 }

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
@@ -78,8 +77,7 @@ internal sealed class FilesComponent : HostComponent
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         MemberTarget target = facts.Target;
-        string[] wrong =
-            [.. HostKeys.Missing(target, staged.Pki, facts.Answer, KubeadmCertificates.FilesOf(target.Expected().IncludesCaKey))];
+        string[] wrong = [.. HostKeys.Missing(target, staged.Pki, facts.Answer)];
         if (wrong.Length > 0)
         {
             throw new EtcdHostException(

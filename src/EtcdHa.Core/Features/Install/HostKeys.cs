@@ -2,6 +2,7 @@ using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
 
@@ -16,9 +17,7 @@ internal static class HostKeys
     /// </summary>
     /// <param name="staged">The member's files in the staging folder.</param>
     /// <param name="answer">The host's answer to the query of <see cref="MemberFilesChecker"/>.</param>
-    /// <param name="queried">The files that the query inspected.</param>
-    public static IEnumerable<string> Missing(
-        MemberTarget target, IReadOnlyList<PlannedFile> staged, HostAnswer answer, IReadOnlyList<string> queried)
+    public static IEnumerable<string> Missing(MemberTarget target, IReadOnlyList<PlannedFile> staged, HostAnswer answer)
     {
         return from certificate in staged
                let key = Path.ChangeExtension(certificate.RelativePath, ".key")
@@ -26,10 +25,12 @@ internal static class HostKeys
                select key;
 
         bool IsOnHost(string key, PlannedFile certificate) => StateOf(key).Kind == PathKind.File
-            && (certificate.Content is not { } pem || (MemberFilesInspection.Read(answer, queried).PublicKey(key) is { } found
+            && (certificate.Content is not { } pem || (PlacedKey.Read(answer, PathOf(key)).PublicKey is { } found
                 ? CertificateChecks.IsKeyOf(Encoding.UTF8.GetString(pem.Span), found)
                 : StateOf(certificate.RelativePath).Sha256 == Sha256Sum.Of(pem.Span)));
 
-        PathState StateOf(string file) => answer.State.Paths[target.Member.PathOf(target.Topology, file)];
+        PathState StateOf(string file) => answer.State.Paths[PathOf(file)];
+
+        string PathOf(string file) => target.Member.PathOf(target.Topology, file);
     }
 }

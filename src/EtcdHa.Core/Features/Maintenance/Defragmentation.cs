@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
@@ -145,11 +146,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;
-        var query = new HostQuery<long>($"stat -f -c 'free|%a|%S' -- {PosixShell.Quote(path)}\n", answer =>
-            answer.Rows("free", 2).FirstOrDefault() is [{ } blocks, { } size]
-                ? long.Parse(blocks, CultureInfo.InvariantCulture) * long.Parse(size, CultureInfo.InvariantCulture)
-                : throw answer.Unreadable());
-        long free = await session.QueryAsync(query, cancellationToken);
+        HostQuery<DiskSpace?> query = DiskSpace.Query(path);
+        HostAnswer answer = await session.QueryAsync([query], cancellationToken);
+        long free = answer.Of(query)?.FreeBytes ?? throw answer.Unreadable();
         if (free < needed)
         {
             (string freeText, string neededText) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));

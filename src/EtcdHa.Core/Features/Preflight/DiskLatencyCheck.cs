@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
 
@@ -26,7 +27,7 @@ internal static class DiskLatencyCheck
     /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result instead of the measured latency. If true, the
     /// script first runs a quicker test that times the writes in batches of ten. The latency limit is 10 ms per write, so the disk passes
     /// immediately if each whole batch takes less than 10 ms.</param>
-    public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
+    public static string Script(EtcdTopology topology, bool isVerdictEnough) => DiskSpace.NearestFunction + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
         {{PosixShell.AtExit("rm -rf -- \"$probe\"")}}

@@ -1,6 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
@@ -17,24 +18,22 @@ internal sealed class DiskSpaceCheck : IHostCheck
 
     // Returns a query that measures the host's free disk space and the size of any existing etcd data. The size matters because a member
     // that already has data on the disk needs less additional space.
-    public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
-        for path in {{PosixShell.Join(Paths(subject))}}; do
-            printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"
-        done
+    public HostQuery Query(PreflightSubject subject) => new($$"""
         member={{PosixShell.Quote(UnixPath.Join(subject.Topology.DataDirectory, "member"))}}
         if [ -d "$member" ]; then printf 'member-kib|%s\n' "$(du -sk -- "$member" | cut -f1)"; fi
-        """.ReplaceLineEndings("\n"));
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = [.. Paths(subject).Select(DiskSpace.Query)],
+    };
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
-        string[][] rows = [.. answer.Rows("space", 5)];
         long held = 1024 * Number(answer.Value("member-kib")) ?? 0;
         foreach (string path in Paths(subject))
         {
-            long?[] numbers = rows.FirstOrDefault(r => r[4] == path) is { } row ? [.. row.Take(4).Select(Number)] : [];
             long own = path == subject.Topology.DataDirectory ? held : 0;
-            yield return (numbers is [{ } blocks, { } size, { } inodes, { } allInodes]
-                ? OfPath(subject, path, blocks * size, own, allInodes == 0 ? null : inodes)
+            yield return (answer.Of(DiskSpace.Query(path)) is { } space
+                ? OfPath(subject, path, space.FreeBytes, own, space.FreeInodes)
                 : Unknown(EtcdHostCheckKind.DiskSpace, "the free space for " + path)) with
             { Target = path };
         }

@@ -9,18 +9,6 @@ internal static class PreflightFunctions
     public const string ConnectSeconds = "3";
 
     /// <summary>
-    /// Defines <c>nearest PATH</c>, which prints the path if it is a directory, or otherwise its nearest existing parent directory.
-    /// </summary>
-    public const string Nearest = """
-        nearest() {
-            near=$1
-            while [ ! -d "$near" ]; do near=${near%/*}; [ -n "$near" ] || near=/; done
-            printf '%s\n' "$near"
-        }
-
-        """;
-
-    /// <summary>
     /// Defines the shell function <c>last_line</c>, which prints the last line of its input. The function replaces '|' and carriage returns
     /// with spaces, so that the line fits into one field of a script's '|'-separated output.
     /// </summary>

@@ -12,8 +12,8 @@ internal sealed class ShellCheck : IHostCheck
 {
     private static readonly string[] Tools =
     [
-        "chmod", "chown", "cut", "date", "dd", "find", "grep", "id", "ln", "mkdir", "mv", "rm", "sed", "sha256sum", "stat", "sync",
-        "systemctl", "tail", "timeout", "tr",
+        "chmod", "chown", "cut", "date", "dd", "find", "grep", "head", "id", "ln", "mkdir", "mv", "od", "rm", "sed", "sha256sum", "stat",
+        "sync", "systemctl", "tail", "timeout", "tr",
     ];
 
     public HostQuery Query(PreflightSubject subject) => new($$"""

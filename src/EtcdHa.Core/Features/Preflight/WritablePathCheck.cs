@@ -1,5 +1,6 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
 
@@ -17,7 +18,7 @@ internal sealed class WritablePathCheck : IHostCheck
 
     // To check that the manifest folder is writable, the script runs the external test program ("env test"). The shell's built-in test is
     // not used, because in BusyBox it always reports that root can write.
-    public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + PreflightFunctions.LastLine + $$"""
+    public HostQuery Query(PreflightSubject subject) => new(DiskSpace.NearestFunction + PreflightFunctions.LastLine + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe= as=
         {{PosixShell.AtExit("[ -z \"$probe\" ] || $as rm -rf -- \"$probe\"")}}

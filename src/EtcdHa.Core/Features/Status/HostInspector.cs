@@ -2,6 +2,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Topology;
@@ -40,7 +41,7 @@ internal static class HostInspector
                 .. StepComparer.Compare(pod, answer.State).Where(IsOfMember).Select(c => File(target.Member, c, answer.State)),
                 .. KubeletFiles(target.Member, kubelet, answer),
             ],
-            Certificates(target, expected, answer));
+            Certificates(target, answer));
     }
 
     // Checks whether the cluster report should list a file or folder. The report omits the static pod folder and the kubelet's drop-in
@@ -90,14 +91,13 @@ internal static class HostInspector
         Sha256 = found.Kind == PathKind.File ? found.Sha256 : null,
     };
 
-    private static List<ReportCertificate> Certificates(MemberTarget target, ExpectedFiles expected, HostAnswer answer)
+    private static List<ReportCertificate> Certificates(MemberTarget target, HostAnswer answer)
     {
-        MemberFilesInspection inspected = MemberFilesInspection.Read(answer, KubeadmCertificates.FilesOf(expected.IncludesCaKey));
         var certificates = new List<ReportCertificate>();
         foreach (string name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.CaName))
         {
             string file = name + ".crt";
-            if (CertificateDocument.TryRead(inspected.Certificate(file) ?? "", out _) is { } document)
+            if (answer.Of(PlacedCertificate.Query(target.Member.PathOf(target.Topology, file)))?.Document is { } document)
             {
                 certificates.Add(ReportCertificate.Of(document, target.Member, name, target.Member.PathOf(target.Topology, file)));
             }

@@ -18,20 +18,18 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     public static readonly string SettingsScript = $$"""
         print_value() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
-            print_value interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}})"
-            print_value keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
-            print_value settings "$(sed -n '/^{{BackupScript.SettingsPrefix}}/{s///p;q;}' {{BackupUnits.ScriptPath}} 2>/dev/null)"
+            value_after {{BackupUnits.TimerPath}} {{BackupUnits.IntervalSetting}}=; print_value interval "$value"
+            value_after {{BackupUnits.ScriptPath}} keep=; print_value keep "$value"
+            value_after {{BackupUnits.ScriptPath}} '{{BackupScript.SettingsPrefix}}'; print_value settings "$value"
         fi
 
         """.ReplaceLineEndings("\n");
 
     private static readonly string Script = SettingsScript + $$"""
-        next=$(TZ=UTC systemctl show -p NextElapseUSecRealtime -- {{BackupUnits.Timer}})
-        next=${next#*=}
-        [ -z "$next" ] || print_value next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
-        print_value stale-units "$(systemctl show -p NeedDaemonReload -- {{BackupUnits.Timer}} {{BackupUnits.Service}} | grep -c =yes)"
-        ! [ -f {{BackupScript.StatusPath}} ] || sed 's/^/backup-/' {{BackupScript.StatusPath}}
-        ! [ -f {{BackupCopy.StatusPath}} ] || sed 's/^/backup-/' {{BackupCopy.StatusPath}}
+        property {{BackupUnits.Timer}} NextElapseUSecRealtime; print_value next "$value"
+        for unit in {{BackupUnits.Timer}} {{BackupUnits.Service}}; do property "$unit" NeedDaemonReload; print_value stale "$value"; done
+        ! [ -f {{BackupScript.StatusPath}} ] || prefixed backup- < {{BackupScript.StatusPath}}
+        ! [ -f {{BackupCopy.StatusPath}} ] || prefixed backup- < {{BackupCopy.StatusPath}}
         for file in {{BackupCopy.QueuePath}}/*; do [ ! -d "$file" ] || print_value queued "$file"; done
         """.ReplaceLineEndings("\n");
 
@@ -60,6 +58,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],
+            Units = [BackupUnits.Timer, BackupUnits.Service],
             Needs = [data, ScheduledBackup.Query],
         };
     }
@@ -110,18 +109,18 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
             hasFailed && !hasFailureCode ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
             answer.Of(ScheduledBackup.Query))
         {
-            IsLoaded = answer.Value("backup-stale-units") == "0",
+            IsLoaded = answer.Values("backup-stale") is [not "yes", not "yes"],
             Interval = Number(answer, "backup-interval") is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             Settings = settings,
             LastCopy = Time(answer.Value("backup-copy-time")),
             PendingCopies = pending,
             CopyError = copyError,
             LastRun = Time(answer.Value("backup-time")),
-            NextRun = Time(answer.Value("backup-next")),
+            NextRun = Time(answer.Value("backup-next"), "ddd yyyy-MM-dd HH:mm:ss 'UTC'"),
         };
     }
 
-    private static DateTimeOffset? Time(string? text) => DateTimeOffset.TryParseExact(
-        text, "yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+    private static DateTimeOffset? Time(string? text, string format = "yyyy-MM-dd'T'HH:mm:ss'Z'") => DateTimeOffset.TryParseExact(
+        text, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
         ? time : null;
 }

@@ -1,9 +1,6 @@
-using System.Buffers.Text;
-using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Certificates;
@@ -16,17 +13,6 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 {
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
-
-    // The shell function that prints a certificate file. The file may also contain a private key, so PEM key blocks are removed before any
-    // content leaves the host.
-    private const string Function = """
-        blocks() {
-            printf 'blocks|%s\n' "$({
-                sed -n -e '/PRIVATE KEY/,/PRIVATE KEY/d' -e '/BEGIN CERTIFICATE-/,/END CERTIFICATE-/p' < "$1"
-            } 2>/dev/null | base64 -w0)"
-        }
-
-        """;
 
     // Defines a shell function that takes a destination IP address, and prints the source IP address that the host uses to reach it.
     private const string SourceFunction = """
@@ -123,31 +109,25 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         return (Read(answer, actualFiles, profileOf), first);
     }
 
-    private static HostQuery Query(IReadOnlyList<CertificateFile> files)
-        => new(Function + MemberFilesInspection.Functions + string.Concat(files.Select(file
-            => $"blocks {PosixShell.Quote(file.Path)}\n"
-                + (file.KeyPath is { } key ? $"public_key {PosixShell.Quote(key)} unknown\n" : ""))))
-        {
-            Steps = [.. files.SelectMany(f => new[] { f.Path, f.KeyPath }).OfType<string>().Select(p => new PendingFileStep(p, "", 0))],
-        };
+    private static HostQuery Query(IReadOnlyList<CertificateFile> files) => new("")
+    {
+        Needs =
+        [
+            .. files.Select(file => PlacedCertificate.Query(file.Path)),
+            .. files.Select(file => file.KeyPath).OfType<string>().Select(path => PlacedKey.Query(path)),
+        ],
+    };
 
     private ObservedCertificates Read(
         HostAnswer answer, IReadOnlyList<CertificateFile> files, Func<string, CertificateProfile?> profileOf)
     {
-        string[] blocks = answer.Values("blocks");
-        Queue<string> keys = new(answer.Values("pub"));
-        if (blocks.Length != files.Count || keys.Count != files.Count(f => f.KeyPath is not null) || blocks.Any(b => !Base64.IsValid(b)))
-        {
-            throw answer.Unreadable();
-        }
-
-        Dictionary<string, string> texts = files.Zip(blocks).DistinctBy(f => f.First.Path)
-            .ToDictionary(f => f.First.Path, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)), StringComparer.Ordinal);
+        Dictionary<string, string> texts = files.Select(file => file.Path).Distinct()
+            .ToDictionary(path => path, path => answer.Of(PlacedCertificate.Query(path))?.Pem ?? "", StringComparer.Ordinal);
         List<EtcdCertificateStatus> rows = [];
         foreach (CertificateFile file in files)
         {
             EtcdCertificateStatus row = place with { Name = file.Name, Path = file.Path };
-            string? key = file.KeyPath is null ? null : keys.Dequeue();
+            PlacedKey? key = file.KeyPath is null ? null : PlacedKey.Read(answer, file.KeyPath);
             PathState found = answer.State.Paths[file.Path];
             rows.Add(found.Kind == PathKind.Absent
                 ? row with { Findings = [new(EtcdCertificateState.Missing, "missing")] }
@@ -164,19 +144,13 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     }
 
     /// <summary>Checks a certificate file and its private key file, and adds any problems to the certificate's status.</summary>
-    /// <param name="publicHalf">The public key that the host derived from the private key file. Empty if the host has no openssl; null if
-    /// there is no private key to check.</param>
+    /// <param name="placedKey">Null if there is no private key to check.</param>
     private static EtcdCertificateStatus WithFiles(
-        EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
+        EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, PlacedKey? placedKey)
     {
         PathState certificate = paths[file.Path];
         PathState key = file.KeyPath is null ? PathState.Absent : paths[file.KeyPath];
-        string? wrongKey = publicHalf is null || row.Sha256 is null ? null
-            : key.Kind == PathKind.Absent ? "is missing"
-            : publicHalf.Length == 0 ? null
-            : publicHalf == MemberFilesInspection.Unreadable ? "cannot be read as an unencrypted private key"
-            : CertificateChecks.IsKeyOf(text, CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(publicHalf))) ? null
-            : "belongs to another certificate";
+        string? wrongKey = placedKey is null || row.Sha256 is null ? null : KeyProblem(key, placedKey, text);
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
@@ -188,12 +162,20 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         ];
         return row with
         {
-            HasMatchingKey = wrongKey is not null ? false : publicHalf is { Length: > 0 } && row.Sha256 is not null ? true : null,
+            HasMatchingKey = wrongKey is not null ? false : placedKey?.PublicKey is not null && row.Sha256 is not null ? true : null,
             Owner = certificate.Owner,
             Mode = StepChange.Octal(certificate.Mode),
             Findings = [.. row.Findings, .. findings.OfType<EtcdCertificateFinding>()],
         };
     }
+
+    private static string? KeyProblem(PathState path, PlacedKey key, string certificate) => key switch
+    {
+        _ when path.Kind == PathKind.Absent => "is missing",
+        { IsUnreadable: true } => "cannot be read as an unencrypted private key",
+        { PublicKey: { } found } when !CertificateChecks.IsKeyOf(certificate, found) => "belongs to another certificate",
+        _ => null,
+    };
 
     // Checks whether a file's mode has any of the permission bits that are set in the parameter "others". Returns false if the path is not
     // a regular file. In particular, the mode of a symbolic link is ignored, because it does not control access.

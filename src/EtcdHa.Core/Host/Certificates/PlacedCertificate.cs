@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Certificates;
@@ -12,15 +12,6 @@ namespace EtcdHa.Core.Host.Certificates;
 /// <param name="WrittenAt">The file's modification time.</param>
 internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 {
-    private const string Function = """
-        placed() {
-            [ -f "$2" ] || return 0
-            printf 'placed|%s|%s|%s\n' "$1" "$(stat -L -c %Y -- "$2")" \
-                "$(sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" | head -c 65536 | base64 -w0)"
-        }
-
-        """;
-
     // The safety rules and the diagnosis read each certificate many times, so each text is parsed only once.
     private static readonly ConditionalWeakTable<string, IReadOnlyList<CertificateDocument?>> Parsed = [];
 
@@ -33,6 +24,27 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public IEnumerable<string> Fingerprints => Documents.OfType<CertificateDocument>().Select(c => c.Sha256);
 
     /// <summary>
+    /// Returns the query that reads a certificate file on a host, also behind a symbolic link. The result is null if there is no such file.
+    /// The owner and the mode of the path are in <see cref="HostAnswer.State"/>.
+    /// </summary>
+    public static HostQuery<PlacedCertificate?> Query(string path)
+    {
+        var file = new FileRead(FileReadKind.Certificates, path);
+        string script = $"""
+            path={PosixShell.Quote(path)}
+            if [ -L "$path" ] && [ -f "$path" ]; then stat -L -c 'link-target|%Y|%n' -- "$path"; fi
+            """.ReplaceLineEndings("\n");
+        return new(script, Read) { Files = [file], Steps = [new PendingFileStep(path, "", 0)] };
+
+        PlacedCertificate? Read(HostAnswer answer)
+        {
+            string? target = answer.Rows("link-target", 2).FirstOrDefault(row => row[1] == path)?[0];
+            long seconds = long.TryParse(target, CultureInfo.InvariantCulture, out long time) ? time : answer.State.Paths[path].ModifiedAt;
+            return answer.Files[file] is { } pem ? new(pem, DateTimeOffset.FromUnixTimeSeconds(seconds)) : null;
+        }
+    }
+
+    /// <summary>
     /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
     /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
     /// </summary>
@@ -41,15 +53,16 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 
     /// <inheritdoc cref="Query(string, IEnumerable{string})"/>
     /// <param name="pathOf">Returns the path on the host for a name with the .crt extension.</param>
-    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(
-        IEnumerable<string> names, Func<string, string> pathOf) => new(
-        Function.ReplaceLineEndings("\n")
-        + string.Concat(names.Select(name => $"placed {PosixShell.Join(name, pathOf(name + ".crt"))}\n")),
-        answer => answer.Rows("placed", 3).ToDictionary(
-            row => row[0],
-            row => new PlacedCertificate(
-                Encoding.UTF8.GetString(Convert.FromBase64String(row[2])),
-                DateTimeOffset.FromUnixTimeSeconds(long.Parse(row[1], CultureInfo.InvariantCulture)))));
+    public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(IEnumerable<string> names, Func<string, string> pathOf)
+    {
+        Dictionary<string, HostQuery<PlacedCertificate?>> files = names.ToDictionary(name => name, name => Query(pathOf(name + ".crt")));
+        return new("", Read) { Needs = [.. files.Values] };
+
+        Dictionary<string, PlacedCertificate> Read(HostAnswer answer) => files
+            .Select(file => (Name: file.Key, Found: answer.Of(file.Value)))
+            .Where(file => file.Found is not null)
+            .ToDictionary(file => file.Name, file => file.Found!);
+    }
 
     /// <summary>Checks whether this CA file and another CA file contain at least one identical certificate.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
 
@@ -16,18 +15,24 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
-            if [ ! -d "$1" ]; then echo 'data|absent|'; return 0; fi
-            if [ ! -d "$1/member" ]; then echo 'data|empty|'; return 0; fi
+            if [ ! -d "$1" ]; then echo 'data|absent'; return 0; fi
+            if [ ! -d "$1/member" ]; then echo 'data|empty'; return 0; fi
             database=$1/member/snap/db restored=$1/restore/started
             set -- "$2"/*.wal
             while [ $# -gt 3 ]; do shift; done
-            written=
+            newest=
             for wal; do
                 [ -f "$wal" ] || continue
-                written=$(stat -L -c %Y -- "$wal")
-                printf 'wal|%s\n' "$(head -c {{WalMetadata.HeadLength}} -- "$wal" | base64 -w0)"
+                newest=$wal
+                printf 'wal|'
+                printf %s $(od -An -v -tx1 -N {{WalMetadata.HeadLength}} -- "$wal")
+                echo
             done
-            printf 'data|member|%s\n' "$written"
+            set --
+            [ ! -f "$database" ] || set -- "$database"
+            [ -z "$newest" ] || set -- "$@" "$newest"
+            [ $# = 0 ] || stat -L -c 'data-file|%s|%Y|%n' -- "$@"
+            echo 'data|member'
             [ ! -e {{MemberSteps.ManifestPath}} ] && [ ! -e {{MemberSteps.StoppedManifestPath}} ] && [ -f "$database" ] || return 0
             [ ! -e "$restored" ] || return 0
             tr '\000' '\n' < "$database" | grep -ao '{"id":[0-9]*,"peerURLs":\[[^]]*\]' | sort -u | sed -n '1,256s/^/listed|/p'
@@ -50,6 +55,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
 
+    /// <summary>The size of the database file in bytes; null if there is no such file.</summary>
+    public long? DatabaseSize { get; init; }
+
     /// <summary>The unmounted file system that should hold this data directory; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
@@ -59,28 +67,6 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     public static HostQuery<DataDirectoryState> Query(EtcdTopology topology, EtcdMember member) => new(
         Function + "data_directory " + PosixShell.Join(topology.DataDirectory, MemberSteps.WalDirectory(topology, member)),
         answer => Read(answer, topology));
-
-    /// <summary>
-    /// Returns a host query that reads the size of etcd's database file, in bytes. The query's result is null if the file does not exist.
-    /// </summary>
-    public static HostQuery<long?> SizeQuery(EtcdTopology topology)
-    {
-        string database = PosixShell.Quote(UnixPath.Join(topology.DataDirectory, "member/snap/db"));
-        return new(
-            $"if [ -f {database} ]; then printf 'db-size|%s\\n' \"$(stat -L -c %s -- {database})\"; fi",
-            answer => long.TryParse(answer.Value("db-size"), NumberStyles.None, CultureInfo.InvariantCulture, out long size) ? size : null);
-    }
-
-    /// <summary>Returns a query for the free bytes on the file system of the data directory. Null means that they are unknown.</summary>
-    public static HostQuery<long?> FreeSpaceQuery(EtcdTopology topology) => new(
-        $$"""
-        near={{PosixShell.Quote(topology.DataDirectory)}}
-        while [ ! -d "$near" ]; do near=${near%/*}; [ -n "$near" ] || near=/; done
-        stat -f -c 'free|%a|%S' -- "$near" || :
-        """.ReplaceLineEndings("\n"),
-        answer => answer.Rows("free", 2).FirstOrDefault() is [var count, var length]
-            && long.TryParse(count, CultureInfo.InvariantCulture, out long blocks)
-            && long.TryParse(length, CultureInfo.InvariantCulture, out long blockSize) ? blocks * blockSize : null);
 
     /// <summary>
     /// Returns a host query that measures how many bytes a joining member has received from the leader so far. The query returns the size
@@ -98,7 +84,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output cannot be parsed.</exception>
     public static DataDirectoryState Read(RemoteAnswer answer, EtcdTopology topology)
     {
-        if (answer.Value("data")?.Split('|') is not [var kind and ("absent" or "empty" or "member"), var written])
+        if (answer.Value("data") is not ({ } kind and ("absent" or "empty" or "member")))
         {
             throw answer.Unreadable();
         }
@@ -108,18 +94,20 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             kind != "absent",
             kind == "member",
             answer.Values("wal").Select(ReadMetadata).LastOrDefault(m => m is not null),
-            long.TryParse(written, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
-                ? DateTimeOffset.FromUnixTimeSeconds(seconds)
-                : null)
+            NumberOf(".wal", field: 1) is { } seconds ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null)
         {
+            DatabaseSize = NumberOf("/db", field: 0),
             Listed = string.Join('\n', answer.Values("listed")),
             MissingMount = MissingMount.Read(answer),
         };
+
+        long? NumberOf(string suffix, int field)
+        {
+            string? text = answer.Rows("data-file", 3).FirstOrDefault(row => row[2].EndsWith(suffix, StringComparison.Ordinal))?[field];
+            return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+        }
     }
 
-    private static WalMetadata? ReadMetadata(string head)
-    {
-        byte[] bytes = new byte[Encoding.ASCII.GetMaxByteCount(head.Length)];
-        return Convert.TryFromBase64String(head, bytes, out int count) ? WalMetadata.Read(bytes.AsSpan(0, count)) : null;
-    }
+    private static WalMetadata? ReadMetadata(string hex)
+        => hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? WalMetadata.Read(Convert.FromHexString(hex)) : null;
 }

@@ -9,11 +9,14 @@ namespace EtcdHa.Core.Host.Files;
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
 {
     private const string Script = $$"""
-        folder={{EtcdTopology.DefaultManifestDirectory}}
-        others() { find "$folder/" -maxdepth 1 ! -type d ! -name etcd.yaml ! -name '.*' "$@"; }
-        if [ -d "$folder" ]; then
-            others -exec printf 'foreign|%s\n' {} +
-            others -exec grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' {} + | sed 's/^/foreign-etcd|/'
+        set --
+        for file in {{EtcdTopology.DefaultManifestDirectory}}/*; do
+            [ "${file##*/}" != etcd.yaml ] || continue
+            if [ -L "$file" ] || { [ -e "$file" ] && [ ! -d "$file" ]; }; then set -- "$@" "$file"; fi
+        done
+        if [ $# -gt 0 ]; then
+            printf 'foreign|%s\n' "$@"
+            grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | prefixed 'foreign-etcd|'
         fi
         echo 'folder|'
         """;

@@ -1,7 +1,9 @@
 using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
@@ -14,6 +16,12 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private const string Absent = "missing";
     private const string CaCertificate = KubeadmCertificates.CaName + ".crt";
 
+    // Lists the files in a directory. A name can contain a line break, but not two slashes in a row, so those mark the start of a path.
+    private const string ListFunction = """
+        list() { [ ! -d "$2" ] || find "$1" "/$2" ! -type d | prefixed 'found|'; }
+
+        """;
+
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
     private readonly AccessPolicy _access = target.Access;
 
@@ -24,14 +32,40 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
         var checker = new MemberFilesChecker(target, expected, now);
-        HostQuery<MemberFilesInspection> inspection =
-            MemberFilesInspection.Query(target.Topology.CertificatesDirectory, checker._names, expected.Keys, checker.PathOf);
-        return new("", answer => [.. checker.Check(answer.State, answer.Of(inspection))])
+
+        // Operators who follow the kubeadm guide may have left private keys in ~/pki. Symbolic links are not followed there.
+        string script = ListFunction + $"list -L {PosixShell.Quote(target.Topology.CertificatesDirectory)}\nlist -P \"$home/pki\"\n";
+        return new(script, answer => [.. checker.Check(answer)])
         {
             Steps = [.. checker.Steps().Select(named => named.Step)],
-            Needs = [inspection],
+            Needs = [.. checker._names.Select(checker.QueryOf)],
         };
     }
+
+    private static List<string> Found(HostAnswer answer)
+    {
+        List<string> paths = [];
+        foreach (string line in answer.Values("found"))
+        {
+            if (line.StartsWith("//", StringComparison.Ordinal))
+            {
+                paths.Add(line[1..]);
+            }
+            else if (paths.Count > 0)
+            {
+                paths[^1] += "?" + line;
+            }
+        }
+
+        return paths;
+    }
+
+    private HostQuery QueryOf(string name) => StagedFile.IsKeyPath(name)
+        ? PlacedKey.Query(PathOf(name), expected.Keys.GetValueOrDefault(name)?.Sha256)
+        : PlacedCertificate.Query(PathOf(name));
+
+    private string? CertificateOf(string name, HostAnswer answer)
+        => name.EndsWith(".crt", StringComparison.Ordinal) ? answer.Of(PlacedCertificate.Query(PathOf(name)))?.Pem : null;
 
     private string PathOf(string name) => target.Member.PathOf(target.Topology, name);
 
@@ -45,19 +79,19 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     ];
 
     // A command that keeps the host's manifest was not asked to remove drift, so it does not look for unexpected files.
-    private IEnumerable<CheckedFile> Check(HostState state, MemberFilesInspection inspected) =>
+    private IEnumerable<CheckedFile> Check(HostAnswer answer) =>
     [
-        .. Steps().Where(named => !IsOmitted(named.Name, named.Step, state))
-        .Select(named => OfStep(named.Name, named.Step, state, inspected)),
-        .. inspected.Found.Where(_ => target.Kept is null).Except(_names.Select(PathOf)).Order(StringComparer.Ordinal).Select(Unexpected),
+        .. Steps().Where(named => !IsOmitted(named.Name, named.Step, answer.State)).Select(named => OfStep(named.Name, named.Step, answer)),
+        .. Found(answer).Where(_ => target.Kept is null).Except(_names.Select(PathOf)).Order(StringComparer.Ordinal).Select(Unexpected),
     ];
 
     private bool IsOmitted(string name, HostStep step, HostState state) => step is DirectoryStep { Enforce: false }
         || (state.Paths[step.Target].Kind == PathKind.Absent && (expected.Optional.Contains(name)
             || (name == KubeadmCertificates.CaKeyFile && (expected.IsCaKeyOptional || target.Kept is not null))));
 
-    private CheckedFile OfStep(string name, HostStep step, HostState state, MemberFilesInspection inspected)
+    private CheckedFile OfStep(string name, HostStep step, HostAnswer answer)
     {
+        HostState state = answer.State;
         PathState found = state.Paths[step.Target];
         List<FileFinding> findings = found.Kind == PathKind.Absent
             ? [new(FileFindingKind.Absent, Desired(step), Absent)]
@@ -65,10 +99,10 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         string? certificate = null;
         if (found.Kind == PathKind.File && step is FileStep file)
         {
-            certificate = inspected.Certificate(name);
+            certificate = CertificateOf(name, answer);
             findings.AddRange(name.Length == 0 ? ConfigFindings(file, found)
-                : StagedFile.IsKeyPath(name) ? KeyFindings(name, found, inspected)
-                : CertificateFindings(name, found, inspected));
+                : StagedFile.IsKeyPath(name) ? KeyFindings(name, found, answer)
+                : CertificateFindings(name, found, answer));
         }
 
         return Row(state.Resolve(step.Target), findings, found, certificate);
@@ -134,14 +168,14 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         ? []
         : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "the file has different content")];
 
-    private IEnumerable<FileFinding> CertificateFindings(string name, PathState found, MemberFilesInspection inspected)
+    private IEnumerable<FileFinding> CertificateFindings(string name, PathState found, HostAnswer answer)
     {
         const string Rule = "a certificate that matches the topology";
-        string certificate = inspected.Certificate(name) ?? "";
+        string certificate = CertificateOf(name, answer) ?? "";
         IEnumerable<string> texts = name == CaCertificate
             ? CertificateChecks.CheckCa(certificate, null, now).Select(f => f.Text)
             : CertificateChecks.CheckLeaf(
-                certificate, CertificateKey.NotInspected, inspected.Certificate(CaCertificate) ?? "",
+                certificate, CertificateKey.NotInspected, CertificateOf(CaCertificate, answer) ?? "",
                 KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]),
                 expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
@@ -154,14 +188,15 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     // Checks that a private key file on the host belongs to its certificate. The check compares the certificate's public key with the
     // public key that is derived from the private key. If the staging folder has an identical copy of the private key file, the public key
     // is derived from that copy. If there is no such copy, the check uses the public key that the host reported.
-    private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
+    private IEnumerable<FileFinding> KeyFindings(string name, PathState found, HostAnswer answer)
     {
         string certificateName = name[..^".key".Length] + ".crt";
-        string? certificate = inspected.Certificate(certificateName);
+        string? certificate = CertificateOf(certificateName, answer);
+        PlacedKey placed = PlacedKey.Read(answer, PathOf(name));
         CertificateKey? key = expected.Keys.TryGetValue(name, out StagedKey? staged) && staged.Sha256 == found.Sha256
             ? staged.Key
-            : inspected.PublicKey(name);
-        string? text = key is null && inspected.IsUnreadable(name) ? "cannot be read as an unencrypted private key"
+            : placed.PublicKey;
+        string? text = key is null && placed.IsUnreadable ? "cannot be read as an unencrypted private key"
             : key is null ? $"the private key was not checked against the certificate {certificateName}: "
                 + "openssl is not installed on the host, and the staging folder has no copy of the key"
             : key.Problem is { } problem ? problem

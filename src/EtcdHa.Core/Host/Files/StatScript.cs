@@ -12,51 +12,15 @@ internal static class StatScript
     /// defines <c>as_user PROGRAM …</c>, which runs a program as that user, without the SSH connection's standard input. Always use
     /// <c>as_user</c> for files in the user's home directory, because root would follow any symbolic link that the user creates there.
     /// </summary>
-    public const string Identity = """
-        user=${SUDO_USER:-$(id -un)}
-        group=$(id -gn "$user")
-        passwd_line() { if command -v getent >/dev/null; then getent passwd "$1"; else grep "^$1:" /etc/passwd; fi; }
-        account=$(passwd_line "$user") || account=
-        home=${account#*:*:*:*:*:}; home=${home%%:*}
-        case $home in /*) ;; *) echo "the user $user has no home directory" >&2; exit 73 ;; esac
-        as_user() {
-            user_id=$(id -u "$user")
-            if [ "$user_id" = 0 ]; then "$@"
-            elif command -v setpriv >/dev/null; then
-                setpriv --reuid "$user_id" --regid "$(id -g "$user")" --groups "$(id -G "$user" | tr ' ' ,)" "$@"
-            else runuser -u "$user" -- "$@"; fi
-        } 3<&-
+    public static string Identity => ShellScript.Load("identity.sh");
 
-        """;
+    /// <summary>Defines <c>$newline</c>, and the shell functions of text-functions.sh and units.sh.</summary>
+    public static string Functions => PosixShell.Newline + ShellScript.Load("text-functions.sh") + ShellScript.Load("units.sh");
 
-    /// <summary>
-    /// The shell function that prints the state of a systemd unit. The function calls systemctl only once, so that all values describe the
-    /// same moment. The start time of the unit's process is read from /proc, which avoids parsing a date. The start time is rounded up, so
-    /// that a file written before the process started never appears to be newer than the process.
-    /// </summary>
-    public const string UnitFunction = PosixShell.Newline + """
-        unit() {
-            shown=$newline$(systemctl show -p LoadState -p ActiveState -p SubState -p UnitFileState -p MainPID -- "$1")
-            field() { value=${shown#*"$newline$1="}; value=${value%%"$newline"*}; }
-            field MainPID
-            pid=$value started=0 args=
-            if [ "${pid:-0}" -gt 0 ] && process=$(cat "/proc/$pid/stat" 2>/dev/null); then
-                args=$(tr '\000\n' '\037 ' < "/proc/$pid/cmdline") || args=
-                set -- ${process##*) }
-                started=$(($(sed -n 's/^btime //p' /proc/stat) + ${20} / 100 + 1))
-            fi
-            printf unit
-            for name in LoadState ActiveState SubState UnitFileState; do field "$name"; printf '|%s' "$value"; done
-            printf '|%s|%s\n' "$started" "$args"
-        }
-
-        """;
-
-    // The shell function in UnitFunction prints the command-line arguments of a process, separated by this character. /proc separates the
-    // arguments with NUL, and the shell function replaces each NUL with this character.
+    // Replaces the NUL characters between the command-line arguments of a process.
     private const char ArgumentSeparator = '\x1f';
 
-    // The shell function that inspects files and directories on a host. The function starts only three processes for any number of paths,
+    // The shell function that inspects files and directories on a host. The function starts only two processes for any number of paths,
     // because starting processes is slow. The function appends "/." to each directory path, so that a symbolic link to a directory is
     // followed. It stores the output of sha256sum in the shell variable $sums, for use by later parts of the same script. Note that
     // sha256sum prefixes an output line with a backslash if the file name on that line contains a backslash.
@@ -64,10 +28,17 @@ internal static class StatScript
 
     /// <summary>Returns a shell script that prints the state of the given paths and systemd units on a host.</summary>
     /// <param name="paths">The paths to inspect. Each path is absolute or starts with <c>~/</c>.</param>
-    public static string Script(IEnumerable<string> paths, IEnumerable<string> units) => Identity + UnitFunction + PathFunction
-        + "printf 'user|%s|%s|%s\\n' \"$user\" \"$group\" \"$home\"\n"
-        + $"stat_paths {PosixShell.Join(paths)}\n"
-        + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
+    /// <param name="others">More units, whose properties later parts of the script read. They have no properties if systemd fails.</param>
+    public static string Script(IEnumerable<string> paths, IReadOnlyList<string> units, IEnumerable<string>? others = null)
+    {
+        string[] shown = [.. units.Union(others ?? [])];
+        string show = $"show_units {PosixShell.Join(shown)}{(units.Count == 0 ? " 2>/dev/null || :" : "")}\n";
+        return Identity + Functions + PathFunction
+            + "printf 'user|%s|%s|%s\\n' \"$user\" \"$group\" \"$home\"\n"
+            + $"stat_paths {PosixShell.Join(paths)}\n"
+            + (shown.Length == 0 ? "" : show)
+            + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
+    }
 
     /// <summary>Parses the states of paths and systemd units from the output of <see cref="Script"/>.</summary>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output does not have the expected format.</exception>

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
@@ -10,15 +10,12 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// </summary>
 internal static class KubeletCustomSettings
 {
-    private const string Script = """
-        for file in "$@"; do
-            if [ -f "$file" ] && [ ! -L "$file" ]; then printf 'kubelet-file|%s\n' "$(head -c 65536 -- "$file" | base64 -w0)"
-            else echo 'kubelet-file|'; fi
-        done
-
-        """;
-
-    public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
+    /// <summary>The files that <see cref="Keep"/> needs.</summary>
+    public static FileRead[] Files(KubeletOptions options) =>
+    [
+        .. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.GuideConfigPath }.Distinct()
+            .Select(path => new FileRead(FileReadKind.Text, path)),
+    ];
 
     /// <summary>
     /// Takes the planned changes to the kubelet's files, and returns them with backups added. A file is backed up if a change would
@@ -29,10 +26,8 @@ internal static class KubeletCustomSettings
         IReadOnlyList<StepChange> changes, HostAnswer answer, KubeletOptions options, KubeletSettings settings,
         ICollection<string> warnings)
     {
-        string[] found = answer.Values("kubelet-file");
-        string[] paths = Paths(options);
-        Dictionary<string, string> texts = found.Length != paths.Length ? throw answer.Unreadable()
-            : paths.Zip(found).ToDictionary(f => f.First, f => RemoteText.Decode(Convert.FromBase64String(f.Second)));
+        Dictionary<string, string> texts =
+            Files(options).ToDictionary(file => file.Path, file => TerminalText.Sanitize(answer.Files[file] ?? ""));
         return [.. changes.Select(Kept)];
 
         StepChange Kept(StepChange change)
@@ -73,7 +68,4 @@ internal static class KubeletCustomSettings
             return lost.Length > 0;
         }
     }
-
-    private static string[] Paths(KubeletOptions options)
-        => [.. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.GuideConfigPath }.Distinct()];
 }

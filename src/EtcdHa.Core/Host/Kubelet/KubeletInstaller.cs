@@ -91,8 +91,9 @@ internal static class KubeletInstaller
     /// thrown when the returned query parses the host's response, not when the query is created.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
-        return new(KubeletCustomSettings.QueryScript(options), Decide)
+        return new("", Decide)
         {
+            Files = KubeletCustomSettings.Files(options),
             Steps = MemberSteps.KubeletService(options, EveryFile),
             Needs = [KubeletFacts.Query],
         };

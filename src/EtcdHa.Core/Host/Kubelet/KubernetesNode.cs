@@ -1,3 +1,5 @@
+using EtcdHa.Core.Documents.Steps;
+
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
@@ -9,17 +11,19 @@ internal static class KubernetesNode
     // variables. A path is ignored if the file does not exist, because kubeadm's drop-in names kubeconfig files even on a host that never
     // joined a cluster.
     private const string Script = """
-        shown=$(systemctl show -p MainPID -p ExecStart -p Environment -p EnvironmentFiles -- kubelet.service 2>/dev/null) || shown=
         words= variables= files= previous=
+        property kubelet.service MainPID
+        if mentions "/proc/${value:-0}/cmdline" kubeconfig; then
+            words=$({ tr '\000' ' ' < "/proc/$value/cmdline"; } 2>/dev/null) || words=
+        fi
         while IFS= read -r line; do
             case $line in
-                MainPID=[1-9]*) words="$words $({ tr '\000' ' ' < "/proc/${line#*=}/cmdline"; } 2>/dev/null || :)" ;;
                 ExecStart=*) words="$words ${line#*=}" ;;
                 Environment=*) variables="$variables ${line#*=}" ;;
                 EnvironmentFile*=/*) line=${line#*=}; files="$files ${line%% *}" ;;
             esac
         done <<END
-        $shown
+        $properties
         END
         case $words in *'$'*) words="$words $variables $(grep -hv '^ *#' $files /dev/null 2>/dev/null || :)" ;; esac
         case $words in *kubeconfig*) ;; *) exit 0 ;; esac
@@ -35,7 +39,10 @@ internal static class KubernetesNode
     /// <summary>
     /// The query for the path of the kubelet's kubeconfig. The result is null if the kubelet has no kubeconfig or the file does not exist.
     /// </summary>
-    public static HostQuery<string?> KubeconfigQuery { get; } = new(Script, answer => answer.Value("kubeconfig"));
+    public static HostQuery<string?> KubeconfigQuery { get; } = new(Script, answer => answer.Value("kubeconfig"))
+    {
+        Units = [MemberSteps.KubeletUnit],
+    };
 
     /// <summary>
     /// Returns an error if the host's kubelet has a kubeconfig, which means that the host is a Kubernetes node; otherwise null.

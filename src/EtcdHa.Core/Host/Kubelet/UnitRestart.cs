@@ -57,7 +57,7 @@ internal static class UnitRestart
     /// <param name="restarted">The output of the restart script (<see cref="Script"/>).</param>
     public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
     {
-        return StatScript.UnitFunction + Listening + string.Create(
+        return StatScript.Functions + Listening + string.Create(
             CultureInfo.InvariantCulture,
             $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n")
             + Wait;

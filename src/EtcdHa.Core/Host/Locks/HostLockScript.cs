@@ -40,7 +40,7 @@ internal static class HostLockScript
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
-        ! [ -f /var/lib/etcdha/run ] || printf 'open|%s\n' "$(sed -n 's/^run|//p' /var/lib/etcdha/run)"
+        ! [ -f /var/lib/etcdha/run ] || { value_after /var/lib/etcdha/run 'run|'; printf 'open|%s\n' "$value"; }
 
         """;
 
@@ -54,9 +54,11 @@ internal static class HostLockScript
 
     /// <summary>The read-only script that prints the host's lock file.</summary>
     public static string ReadHolder => Functions + """
-        now
-        [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
-        print_holder
+        if [ -e "$lock" ]; then
+            now
+            [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
+            print_holder
+        fi
 
         """;
 
@@ -143,7 +145,9 @@ internal static class HostLockScript
         now
         printf '%send|%s\n' "${failed:+failed|
         }" "$clock" | write_journal
-        case $(grep -E '^(step|done|stopped)\|' "$journal" | tail -n 1) in '' | 'done|'*) keep_journal ;; esac
+        last='done'
+        while IFS='|' read -r name _; do case $name in step | 'done' | stopped) last=$name ;; esac; done < "$journal"
+        [ "$last" != 'done' ] || keep_journal
         rm -f -- "$lock"
 
         """;

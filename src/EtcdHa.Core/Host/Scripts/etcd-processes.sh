@@ -1,6 +1,6 @@
-# shellcheck shell=sh disable=SC2154
+# shellcheck shell=sh disable=SC2154,SC2086
 # "etcds DATA_DIRECTORY" prints one line for each etcd process. EtcdProcess.cs reads the output.
-# Needs $newline and the functions uid, config_of and same_file.
+# Needs $newline and the functions uid, mentions, config_of and same_file.
 
 configured() {
     variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
@@ -19,19 +19,36 @@ other_data() {
         holds=other
     fi
 }
-surroundings() {
-    db_inode=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || db_inode=none
-    owner=$(stat -L -c %u -- "$1" 2>/dev/null) || owner=0
-    sockets=$(sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
-        /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
+listeners() {
+    sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
+        /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
 }
+holds_database() {
+    for descriptor in "$process/fd/"*; do
+        if same_file "$descriptor" "$data/member/snap/db"; then return 0; fi
+    done
+    return 1
+}
+container_in() (
+    set -f
+    IFS=/-
+    while read -r line; do
+        case $line in *"$2"*) ;; *) continue ;; esac
+        found=
+        for word in ${line#*"$2"}; do
+            word=${word%%[!0-9a-f]*}
+            [ "${#word}" != 64 ] || found=$word
+        done
+        [ -z "$found" ] || { echo "$found"; break; }
+    done < "$1"
+) 2>/dev/null
 etcds() {
-    data=$1 db_inode=
+    data=$1
     for process in /proc/[0-9]*; do
         { read -r comm < "$process/comm"; } 2>/dev/null || continue
         [ "$comm" = etcd ] || continue
-        [ -n "$db_inode" ] || surroundings "$data"
-        case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
+        process_user=$(uid "${process#/proc/}")
+        [ "$process_user" = 0 ] || [ "$process_user" = "$(stat -L -c %u -- "$data" 2>/dev/null || echo 0)" ] || continue
         { read -r stat < "$process/stat"; } 2>/dev/null || continue
         set -- ${stat##*) }
         [ $# -ge 20 ] && [ "$1" != Z ] || continue
@@ -39,17 +56,17 @@ etcds() {
         arguments=$({ tr '\000\n' '\037 ' < "$process/cmdline"; } 2>/dev/null) || continue
         [ -n "$arguments" ] || continue
         environment= config=
-        if grep -qE 'ETCD_|-config-file' "$process/environ" "$process/cmdline" 2>/dev/null; then configured; fi
+        case $arguments in *-config-file*) configured ;; *) if mentions "$process/environ" ETCD_; then configured; fi ;; esac
         open=$newline$(stat -L -c %F:%i:%d -- "$process/fd/"* 2>/dev/null) || :
-        case $open$newline in *":$db_inode$newline"*) holds=yes ;; *) holds=; other_data ;; esac
+        if holds_database; then holds=yes; else holds=; other_data; fi
         ports=
-        for socket in $sockets; do
+        for socket in $(listeners); do
             case $open in *"${newline}socket:${socket#*:}:"*) ports="$ports ${socket%:*}" ;; esac
         done
-        container=$(sed -n '/[-/][0-9a-f]\{64\}/{s/.*[-/]\([0-9a-f]\{64\}\).*/\1/p;q;}' "$process/cgroup" 2>/dev/null) || container=
-        [ -n "$container" ] ||
-            container=$(sed -n '/\/overlay-containers\/[0-9a-f]\{64\}\//{s/.*\/overlay-containers\/\([0-9a-f]*\).*/\1/p;q;}' \
-                "$process/mountinfo" 2>/dev/null) || container=
+        container=$(container_in "$process/cgroup" :) || container=
+        if [ -z "$container" ] && [ -e "$process/root/run/.containerenv" ]; then
+            container=$(container_in "$process/mountinfo" /overlay-containers/) || container=
+        fi
         printf 'etcd|%s|%s|%s|%s|%s|%s\036%s\036%s\n' \
             "${process#/proc/}" "$started" "$container" "$holds" "${ports# }" "$arguments" "$environment" "$config"
     done

@@ -1,8 +1,8 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154
 # Reports the kubelet, the cgroup version and the container runtimes. KubeletFacts.cs reads the output.
-# Needs the function answer.
+# Needs the functions answer, mentions, prefixed and property.
 
-lines() { sed "s/^/$1|/"; }
+lines() { prefixed "$1|"; }
 socket() {
     runtime=$1; shift
     for path; do
@@ -11,8 +11,9 @@ socket() {
     return 1
 }
 started_with() {
-    pid=$(systemctl show -p MainPID "$1" | sed -n 's/^MainPID=//p') || pid=
-    tr '\0' '\n' < "/proc/${pid:-0}/cmdline" | sed -n "/^--$2\$/{n;p;}; s/^--$2=//p" | tail -n 1
+    property "$1.service" MainPID
+    mentions "/proc/${value:-0}/cmdline" "--$2" || return 0
+    tr '\0' '\n' < "/proc/$value/cmdline" | sed -n "/^--$2\$/{n;p;}; s/^--$2=//p" | tail -n 1
 } 2>/dev/null
 containerd_lines() {
     sed -nE '/^[[:space:]]*\[/{
@@ -69,14 +70,21 @@ cri_dockerd_facts() {
     answer cri-dockerd --help | sed -n "s/.*--$sandbox string.*(default \"\(.*\)\").*/\1/p" | lines cri-dockerd-sandbox || :
     started_with cri-docker "$sandbox" | lines cri-dockerd-sandbox
 }
-unit=$(systemctl show -p FragmentPath -- kubelet.service 2>/dev/null | sed -n 's/^FragmentPath=//p') || unit=
-started=$(sed -n 's/^ExecStart=[-@:+!]*//p' "$unit" 2>/dev/null | tail -n 1) || started=
+property kubelet.service FragmentPath
+started=
+if [ -f "$value" ]; then
+    while IFS= read -r line || [ -n "$line" ]; do
+        case $line in ExecStart=*) started=${line#*=}; started=${started#"${started%%[!@:+!-]*}"} ;; esac
+    done < "$value"
+fi
 for kubelet in "${started%% *}" /usr/bin/kubelet /usr/local/bin/kubelet /opt/bin/kubelet; do
     case $kubelet in /*/kubelet) [ -x "$kubelet" ] || continue ;; *) continue ;; esac
-    printf 'kubelet-program|%s\nkubelet|%s\n' "$kubelet" "$("$kubelet" --version 2>/dev/null | cut -d' ' -f2)"
+    version=$("$kubelet" --version 2>/dev/null) || :
+    version=${version#* }
+    printf 'kubelet-program|%s\nkubelet|%s\n' "$kubelet" "${version%% *}"
     break
 done
-printf 'host-name|%s\n' "$(uname -n)"
+prefixed 'host-name|' < /proc/sys/kernel/hostname
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then echo 'cgroup|v2'; else echo 'cgroup|v1'; fi
 if socket containerd /var/run/containerd/containerd.sock /run/containerd/containerd.sock; then containerd_facts; fi
 if socket crio /var/run/crio/crio.sock /run/crio/crio.sock; then crio_facts; fi

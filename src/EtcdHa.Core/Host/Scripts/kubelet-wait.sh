@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Waits until the restarted kubelet is up. Prints its journal and exits with 70 if it is not.
-# Needs $name, $wait, $since, $wait_for and the functions uptime, listening and unit.
+# Needs $name, $wait, $since, $wait_for and the functions uptime, listening, show_units and unit.
 
 journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
 process() {
@@ -30,4 +30,5 @@ until sleep 0.05; is_up; do
     if [ -n "$own" ]; then printf '%s\n' "$own"; else journal -n 60 -u "$name"; fi
     exit 70
 done
+show_units "$name"
 unit "$name"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2086
 # "volumes DATA_DIRECTORY MANIFEST STOPPED_MANIFEST" describes each host path that the manifest could use for etcd's data or configuration.
 # Needs the functions same_file and config_of. ManifestVolumes.cs reads the output.
 
@@ -9,11 +9,20 @@ describe() {
     elif [ -f "$1" ]; then printf 'volume-config|%s|%s\n' "$1" "$(config_of "$1")"
     fi
 }
+words_of() (
+    set -f
+    separators=$(printf ' \t\r\042\047\134:=,;[]{}()#&|<>*?$')
+    left=2000
+    while { IFS= read -r line || [ -n "$line" ]; } && [ $((left -= 1)) -gt 0 ]; do
+        IFS=$separators
+        printf '%s\n' $line
+    done < "$1"
+)
 volumes() {
     data=$1 manifest=$2 roots= subpaths= paths= previous=
     [ -f "$manifest" ] || manifest=$3
     [ -f "$manifest" ] || return 0
-    for word in $(head -c 65536 "$manifest" | tr -c 'A-Za-z0-9_./@+-' ' '); do
+    for word in $(words_of "$manifest"); do
         case $word in - | value) continue ;; esac
         case $previous:$word in
             path:/*) roots="$roots $word" ;;

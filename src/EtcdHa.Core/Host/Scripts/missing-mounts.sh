@@ -1,8 +1,8 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154
 # "missing_mounts DATA_DIRECTORY WAL_DIRECTORY" prints the configured mounts for these directories that are not mounted.
-# MissingMount.cs reads the output.
+# Needs the function value_after. MissingMount.cs reads the output.
 
-real_path() { readlink -m -- "$1" 2>/dev/null || printf '%s\n' "$1"; }
+real_path() { (cd -P -- "$1" && pwd -P) 2>/dev/null || readlink -m -- "$1" 2>/dev/null || printf '%s\n' "$1"; }
 unescape() { case $point in *\\*) point=$(printf '%b' "$point") ;; esac; }
 check_mount() {
     point=${1%/}
@@ -27,12 +27,13 @@ missing_mounts() {
             check_mount "$target" /etc/fstab "$when"
         done < /etc/fstab
     fi
-    grep -Hs '^Where=' /etc/systemd/system/*.mount /run/systemd/system/*.mount /usr/lib/systemd/system/*.mount |
-        while IFS= read -r line; do
-            unit=${line%%:Where=*} when=manual
-            for link in /etc/systemd/system/*.wants/"${unit##*/}" /etc/systemd/system/*.requires/"${unit##*/}"; do
-                [ ! -L "$link" ] || when=boot
-            done
-            check_mount "${line#*:Where=}" "$unit" "$when"
-        done || :
+    for unit in /etc/systemd/system/*.mount /run/systemd/system/*.mount /usr/lib/systemd/system/*.mount; do
+        name=${unit##*/} when=manual
+        # systemd requires that a mount unit is named after its mount point.
+        case $places in *"|/${name%%[!A-Za-z0-9]*}"*) value_after "$unit" Where= ;; *) continue ;; esac
+        for link in /etc/systemd/system/*.wants/"$name" /etc/systemd/system/*.requires/"$name"; do
+            [ ! -L "$link" ] || when=boot
+        done
+        check_mount "$value" "$unit" "$when"
+    done
 }

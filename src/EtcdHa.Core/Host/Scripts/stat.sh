@@ -21,7 +21,7 @@ stat_paths() {
     files=$#
     if [ "$files" -gt 0 ]; then
         sums=$(sha256sum -- "$@")
-        set -- $(printf '%s\n' "$sums" | sed 's/^\\//; s/ .*//')
+        set -- $(printf '%s\n' "$sums" | while read -r sum _; do printf '%s\n' "${sum#\\}"; done)
     fi
     [ $# -eq "$files" ] || exit 74
     for kind in $kinds; do

@@ -9,9 +9,7 @@ internal static class RemoteText
     private const int MaximumLines = 5;
     private const int MaximumCharacters = 800;
 
-    /// <summary>
-    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="TerminalText"/>. All host output passes through this method.
-    /// </summary>
+    /// <summary>Decodes a host's UTF-8 output and sanitizes it with <see cref="TerminalText"/>.</summary>
     public static string Decode(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
 
     /// <summary>Returns the last non-empty lines of a remote command's output, joined by <c>"; "</c>.</summary>

@@ -77,12 +77,9 @@ public sealed class CertificateInspectorTests : IDisposable
         Assert.Equal(etcd.PathOf("ca.crt"), Of(rows, EtcdCertificateSource.Host, "etcd/ca").Path);
         Assert.Equal(EtcdCertificateState.Missing, Of(rows, EtcdCertificateSource.Host, "etcd/healthcheck-client").State);
         string answers = string.Concat(host.Traffic.Select(t => Encoding.UTF8.GetString(t.Result!.Output.Span)));
-        foreach (string line in answers.Split('\n').Where(l => l.StartsWith("blocks|", StringComparison.Ordinal)))
-        {
-            string text = Encoding.UTF8.GetString(Convert.FromBase64String(line["blocks|".Length..]));
-            Assert.DoesNotContain("PRIVATE", text, StringComparison.Ordinal);
-            Assert.DoesNotContain(key.Split('\n')[1], text, StringComparison.Ordinal);
-        }
+        Assert.Contains("BEGIN CERTIFICATE", answers, StringComparison.Ordinal);
+        Assert.DoesNotContain("PRIVATE", answers, StringComparison.Ordinal);
+        Assert.DoesNotContain(key.Split('\n')[1], answers, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
@@ -243,11 +244,11 @@ public sealed class MemberFilesTests
 
     [Theory]
     [InlineData("path|file|root:root|600|1\nuser|u|g|/h")]
-    [InlineData("crt|***")]
+    [InlineData("pub|***|/x")]
     public void An_unparsable_response_is_included_in_the_error(string answer)
     {
-        EtcdHostException error = Assert.Throws<EtcdHostException>(() => answer.StartsWith("crt", StringComparison.Ordinal)
-            ? (object)MemberFilesInspection.Read(new("host", answer), ["etcd/ca.crt"])
+        EtcdHostException error = Assert.Throws<EtcdHostException>(() => answer.StartsWith("pub", StringComparison.Ordinal)
+            ? (object)PlacedKey.Read(new("host", answer), "/x")
             : StatScript.Read(new("host", answer), ["/x"], []));
 
         Assert.Equal("HostResponseInvalid", error.ErrorId);

@@ -7,12 +7,12 @@ namespace EtcdHa.Core.Tests.Features.Preflight;
 
 public sealed class DataDirectoryCheckTests
 {
-    private static readonly string Member = $"wal|{Convert.ToBase64String(WalBytes.Head)}\ndata|member|1764150000";
+    private static readonly string Member = $"wal|{Convert.ToHexString(WalBytes.Head)}\ndata-file|0|1764150000|0.wal\ndata|member";
 
     [Theory]
-    [InlineData("data|absent|", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
-    [InlineData("data|empty|", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
-    [InlineData("data|member|", EtcdCheckSeverity.Error, EtcdDataOwner.Unknown)]
+    [InlineData("data|absent", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
+    [InlineData("data|empty", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
+    [InlineData("data|member", EtcdCheckSeverity.Error, EtcdDataOwner.Unknown)]
     public void Fault09_No_member_is_fine_and_an_unreadable_one_is_not(string lines, EtcdCheckSeverity severity, EtcdDataOwner owner)
         => Assert.Equal((severity, owner), Judge(lines));
 
@@ -32,7 +32,7 @@ public sealed class DataDirectoryCheckTests
     }
 
     [Fact]
-    public void Fault09_A_member_in_its_very_first_start_is_no_error() => Assert.Equal((EtcdCheckSeverity.Warning, EtcdDataOwner.Unknown), Judge("data|member|", isBuilt: true));
+    public void Fault09_A_member_in_its_very_first_start_is_no_error() => Assert.Equal((EtcdCheckSeverity.Warning, EtcdDataOwner.Unknown), Judge("data|member", isBuilt: true));
 
     [Theory]
     [InlineData(false, EtcdStaleData.MoveAside, EtcdCheckSeverity.Information)]

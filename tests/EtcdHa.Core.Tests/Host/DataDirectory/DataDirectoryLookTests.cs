@@ -57,13 +57,13 @@ public sealed class DataDirectoryLookTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("data|something|\n")]
+    [InlineData("data|something\n")]
     public void An_answer_of_another_form_is_refused(string answer)
         => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Page())).ErrorId);
 
     [Fact]
-    public void Text_that_is_no_base64_is_a_log_that_cannot_be_read()
-        => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member|\n"), Samples.Page()));
+    public void Text_that_is_not_hexadecimal_is_a_log_that_cannot_be_read()
+        => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Page()));
 
     private static readonly DateTimeOffset Written = new(2026, 11, 23, 5, 19, 51, TimeSpan.Zero);
 

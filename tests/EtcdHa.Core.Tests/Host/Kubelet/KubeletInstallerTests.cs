@@ -314,7 +314,8 @@ public sealed class KubeletInstallerTests
         host.Unit(pid: kubelet.Id);
         string before = host.Snapshot();
 
-        host.Install("uname", "echo etcd_1");
+        host.Write("/etc/hostname", "etcd_1\n");
+        host.Around("mount --bind /etc/hostname /proc/sys/kernel/hostname");
         Assert.Equal("NodeNameInvalid", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         host.Uninstall("uname");
         Assert.Equal("CgroupV1Unsupported", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);

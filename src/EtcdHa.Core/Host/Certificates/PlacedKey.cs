@@ -1,0 +1,46 @@
+using System.Buffers.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Certificates;
+
+/// <summary>What a host's openssl found out about a private key file. The private key stays on the host.</summary>
+/// <param name="PublicKey">Null if the file is missing, unreadable or known, or if the host has no openssl.</param>
+/// <param name="IsUnreadable">Whether the file is damaged, encrypted or not a key.</param>
+internal sealed record PlacedKey(CertificateKey? PublicKey, bool IsUnreadable)
+{
+    private const string Unreadable = "unreadable";
+
+    // $sums has the checksums of the inspected paths.
+    private const string Script = $$"""
+        case $sums in *"$known  $path"*) public= ;; *)
+            if [ ! -f "$path" ] || ! command -v openssl >/dev/null; then public=
+            elif ! public=$(openssl pkey -in "$path" -passin pass: -pubout 2>/dev/null); then public={{Unreadable}}; fi ;;
+        esac
+        public=${public#*KEY-----}
+        printf 'pub|'
+        printf %s $(printf %s "${public%-----END*}")
+        printf '|%s\n' "$path"
+        """;
+
+    /// <summary>Returns the query for a key file. The owner and the mode of the path are in <see cref="HostAnswer.State"/>.</summary>
+    /// <param name="knownSha256">The checksum of a copy on the workstation. openssl does not run if the host's file is identical.</param>
+    public static HostQuery<PlacedKey> Query(string path, string? knownSha256 = null) => new(
+        $"path={PosixShell.Quote(path)} known={PosixShell.Quote(knownSha256 ?? "unknown")}\n{Script.ReplaceLineEndings("\n")}",
+        answer => Read(answer, path))
+    {
+        Steps = [new PendingFileStep(path, "", 0)],
+    };
+
+    /// <summary>Parses the answers for a key file. Several queries can ask for it, with and without a known checksum.</summary>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
+    public static PlacedKey Read(RemoteAnswer answer, string path)
+        => answer.Rows("pub", 2).Where(row => row[1] == TerminalText.Sanitize(path)).Select(row => row[0]).MaxBy(key => key.Length) switch
+        {
+            "" => new(null, IsUnreadable: false),
+            Unreadable => new(null, IsUnreadable: true),
+            { } key when Base64.IsValid(key) => new(CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(key)), IsUnreadable: false),
+            _ => throw answer.Unreadable(),
+        };
+}

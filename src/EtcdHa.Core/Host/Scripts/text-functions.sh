@@ -1,0 +1,19 @@
+# shellcheck shell=sh disable=SC2034
+# Functions that read short texts without starting a program. A shell reads one byte at a time, so they are too slow for long texts.
+# "mentions FILE TEXT" tests whether the file contains the text. The shell drops the NUL characters between the words of a file in /proc.
+# "value_after FILE PREFIX" sets $value to the rest of the first line that starts with the prefix.
+# "prefixed PREFIX" prints each line of its input with the prefix.
+
+mentions() {
+    while IFS= read -r line || [ -n "$line" ]; do
+        case $line in *"$2"*) return 0 ;; esac
+    done < "$1" || :
+    return 1
+} 2>/dev/null
+value_after() {
+    value=
+    while IFS= read -r line || [ -n "$line" ]; do
+        case $line in "$2"*) value=${line#"$2"}; break ;; esac
+    done < "$1" || :
+} 2>/dev/null
+prefixed() { while IFS= read -r line || [ -n "$line" ]; do printf '%s%s\n' "$1" "$line"; done; }
