@@ -71,7 +71,7 @@ up_is_complete() { # COUNT
 
 bring_up() { # COUNT DRIVER KUBELET
     local host number hosts=()
-    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base
+    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace
     end_cgroup build
     pick_rootfs
     "$2_prepare"
@@ -299,6 +299,35 @@ ETCDHA_TEST_ETCD=$(find "$(images_dir)" -path '*/3.4.*/bin/etcd' 2>/dev/null | h
 ETCDHA_TEST_NEWEST_ETCD=$(find "$(images_dir)" -path '*/bin/etcd' 2>/dev/null | sort -V | tail -n 1)
 ETCDHA_LAB_IMAGES=$(xargs <"$(cat "$LAB_STATE/rootfs" 2>/dev/null)/usr/lib/etcdha-lab/images" 2>/dev/null || true)
 LINES
+}
+
+# strace follows the listening sshd and its new children, so connections that are already open are not recorded.
+verb_trace() {
+    local pid listener='' dir
+    need_host "${1:-}"
+    [ "$(lab_driver)" = nspawn ] || die "lab trace needs the nspawn driver"
+    for pid in $(cgroup_pids "$1"); do
+        ! grep -qas '^sshd: .*\[listener\]' "/proc/$pid/cmdline" || listener=$pid
+    done
+    [ -n "$listener" ] || die "sshd is not running on $1"
+    dir=$(machine_dir "$1")
+    (join_cgroup trace && exec strace -f -qq -z -e trace=execve -e signal=none -o "$dir/trace" -p "$listener") </dev/null &>"$dir/trace.log" &
+    echo $! >"$dir/trace.pid"
+    while grep -q '^TracerPid:.0$' "/proc/$listener/status"; do
+        kill -0 $! 2>/dev/null || die "strace failed: $(cat "$dir/trace.log")"
+        sleep 0.05
+    done
+}
+
+verb_traced() {
+    local dir tracer
+    need_host "${1:-}"
+    dir=$(machine_dir "$1")
+    tracer=$(cat "$dir/trace.pid")
+    rm "$dir/trace.pid"
+    kill "$tracer"
+    while grep -qas strace "/proc/$tracer/cmdline"; do sleep 0.05; done
+    sed -n 's,^[0-9 ]*execve("\([^"]*\)".*,\1,p' "$dir/trace"
 }
 
 verb_tools() {

@@ -51,6 +51,24 @@ public static class LabEnvironment
     internal static void Lab(params string[] arguments)
         => LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), arguments, null, TimeSpan.FromMinutes(5)).RequireSuccess();
 
+    /// <summary>Returns the path of each program that new SSH logins start on a host during an action.</summary>
+    internal static string[] ProgramsStartedOn(LabHost host, Action action)
+    {
+        Assert.SkipUnless(Driver == "nspawn", "needs the nspawn driver");
+        ProgramResult traced;
+        Lab("trace", host.Name);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            traced = LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["traced", host.Name], null, TimeSpan.FromMinutes(1));
+        }
+
+        return traced.RequireSuccess().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+
     /// <summary>Whether <c>lab reinstall</c> has all that it needs for a real kubelet, without a download.</summary>
     internal static bool CanInstall(string kubelet)
         => Driver == "nspawn" && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
