@@ -302,6 +302,7 @@ function Invoke-Benchmark {
     $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
     $own = Get-Lab etcdha-benchmark
     try {
+        if (-not $Scenario -or $Scenario -contains 'RealRollback') { Invoke-Program @own fetch real }
         Invoke-Step (New-LabStep etcdha-benchmark -HostCount 7)
         Invoke-Program @own exec @runner "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" @Scenario
     }

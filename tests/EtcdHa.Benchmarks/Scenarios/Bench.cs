@@ -36,6 +36,9 @@ internal sealed class Bench : IDisposable
     public static string Lab(string name) => Environment.GetEnvironmentVariable("ETCDHA_LAB_" + name)
         ?? throw new InvalidOperationException("This scenario runs inside the lab: build.ps1 -Task Benchmark.");
 
+    /// <summary>Runs one of the lab's commands, and returns its output.</summary>
+    public static Task<string> RunLabAsync(params string[] arguments) => Programs.RunAsync(Lab("COMMAND"), "", arguments);
+
     public static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "Scenarios", name);
 
     public string NewPath() => Path.Combine(_folder.FullName, $"{++_paths}");

@@ -60,9 +60,9 @@ internal sealed class LabCluster : IDisposable
     }
 
     /// <returns>The longest time in milliseconds between two acknowledged writes during a change.</returns>
-    public async Task<double> WriteGapAsync(Func<Task> change)
+    public async Task<double> WriteGapAsync(Func<Task> change, string function = "longest_write_gap")
     {
-        Task<double> writer = RivalAsync("longest_write_gap");
+        Task<double> writer = RivalAsync(function);
         await change();
         await File.WriteAllTextAsync($"{Folder}/done", "");
         return await writer;

@@ -32,6 +32,7 @@ internal static class NewCluster
         yield return new("Install-EtcdCluster, warm, 3 members", took[2], "kubeadm guide", took[1]) { Target = WithKubeadm(0.6) };
         yield return new("the same with -SkipHostCheck, as the guide has no preflight checks", took[5], "kubeadm guide", took[1]);
         yield return new("README's pipeline of single steps, warm", took[3], "baseline", took[0]) { Target = 1.5 };
+        yield return new("README's pipeline of single steps, warm", took[3], "kubeadm guide", took[1]) { Target = WithKubeadm(1) };
         yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "kubeadm guide", took[1]);
         yield return new("peak memory above an empty pwsh", memory) { Unit = "MB", Target = 60 };
         await cluster.ResetAsync();

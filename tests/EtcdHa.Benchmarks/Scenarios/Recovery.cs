@@ -15,16 +15,21 @@ internal static class Recovery
             Label = "Backup, 400 MB",
         };
 
-        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), async () =>
+        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), () => cluster.RivalAsync("save_and_replace"), async () =>
         {
             await cluster.RivalAsync("lose_last_member");
             return await bench.Warm.RunAsync($"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false");
         });
-        yield return new("replacing a member with 400 MB", took[1], "etcdctl member remove and add", took[0])
+        yield return new("replacing a member with 400 MB", took[2], "etcdctl member remove and add", took[0])
         {
             Target = 1.5,
             IfMissed = "EtcdHa also checks the host, saves and verifies a snapshot, adds the member as a learner, and compares its data.",
             Label = "Replace a member, 400 MB",
+        };
+        yield return new("replacing a member with 400 MB", took[2], "etcdctl snapshot save, member remove and add", took[1])
+        {
+            Target = 1.3,
+            IfMissed = "EtcdHa also checks the host, verifies the snapshot, adds the member as a learner, and compares its data.",
         };
 
         took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("restore"), () => RestoreAsync(bench.Warm, cluster));
@@ -61,6 +66,28 @@ internal static class Recovery
             IfMissed = "SSH.NET allocates buffers for each packet, and .NET collects them late.",
         };
         await cluster.ResetAsync();
+    }
+
+    /// <summary>Each member has a watching client, as under an API server, because etcd waits for such clients when it stops.</summary>
+    public static async IAsyncEnumerable<Row> RollbackWithRealKubeletAsync(Bench bench)
+    {
+        await Bench.RunLabAsync("reinstall", "real");
+        try
+        {
+            using LabCluster cluster = new(bench);
+            await cluster.DescribeAsync();
+            await bench.Warm.RunAsync($"{cluster.Topology} | {NewCluster.Install}");
+            await cluster.RivalAsync("fill", "2");
+            await BackUpAsync(bench.Warm, cluster);
+            string rollback = $"{Restore(cluster)} -Rollback";
+            List<double>[] took = await Rounds.TakeAsync(
+                3, () => cluster.WriteGapAsync(() => bench.Warm.RunAsync(rollback), "longest_write_gap_with_watches"));
+            yield return new("time without writes during a rollback of 2 MB, with a real kubelet and watching clients", took[0]);
+        }
+        finally
+        {
+            await Bench.RunLabAsync("reinstall", Bench.Lab("KUBELET"));
+        }
     }
 
     private static Row RestoreRow(string size, List<double>[] took)

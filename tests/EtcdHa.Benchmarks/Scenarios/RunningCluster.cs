@@ -24,6 +24,24 @@ internal static class RunningCluster
         await cluster.ResetAsync();
     }
 
+    public static async IAsyncEnumerable<Row> ProgramsAsync(Bench bench)
+    {
+        using LabCluster cluster = new(bench);
+        await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+        yield return await CountAsync("Get-EtcdCluster", "Get-EtcdCluster", 40);
+        yield return await CountAsync("a report", $"Export-EtcdReport -Path {cluster.Folder}/report.html", 60);
+        yield return await CountAsync("a second run", SecondRun, 60);
+        await cluster.ResetAsync();
+
+        async Task<Row> CountAsync(string what, string command, int target)
+        {
+            await Bench.RunLabAsync("trace", "infra1");
+            await bench.Warm.RunAsync($"{cluster.Topology} | {command}");
+            int count = (await Bench.RunLabAsync("traced", "infra1")).Count(c => c == '\n');
+            return new($"programs started on each host by {what}, including the login", [count]) { Unit = "programs", Target = target };
+        }
+    }
+
     public static async IAsyncEnumerable<Row> RollAsync(Bench bench)
     {
         using LabCluster cluster = new(bench);
@@ -91,6 +109,24 @@ internal static class RunningCluster
         }
     }
 
+    /// <summary>Each build installs its own clusters, because it may not understand the other build's files.</summary>
+    public static async IAsyncEnumerable<Row> AgainstOtherBuildAsync(Bench bench)
+    {
+        const string Variable = "ETCDHA_BENCHMARK_OTHER_MODULE";
+        if (Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } module)
+        {
+            Console.Error.WriteLine($"OtherBuild is skipped, because {Variable} does not name the EtcdHa.psd1 of another build.");
+            yield break;
+        }
+
+        using Bench other = await Bench.OpenAsync(module);
+        (double otherTime, double otherUnknown) = await StatusOfHundredAsync(other);
+        (double time, double unknown) = await StatusOfHundredAsync(bench);
+        yield return new("Get-EtcdCluster in a new pwsh, 100 clusters, once", [time], "the other build", [otherTime]) { Target = 0.33 };
+        yield return new("clusters whose state was Unknown", [unknown]) { Unit = "clusters", Target = 0 };
+        yield return new("the same with the other build", [otherUnknown]) { Unit = "clusters" };
+    }
+
     public static async IAsyncEnumerable<Row> TenDistantAsync(Bench bench)
     {
         LabCluster[] clusters = [.. Enumerable.Range(0, 10).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(100)))];
@@ -110,6 +146,30 @@ internal static class RunningCluster
         finally
         {
             Array.ForEach(clusters, cluster => cluster.Dispose());
+        }
+    }
+
+    // A status that times out can be fast, so the clusters without a result are counted too.
+    private static async Task<(double Time, double Unknown)> StatusOfHundredAsync(Bench bench)
+    {
+        LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];
+        try
+        {
+            await InstallAsCopiesAsync(bench, clusters);
+            using Prompt prompt = await Prompt.StartAsync();
+            string topologies = string.Join("; ", clusters.Select(c => c.Topology));
+            double took = await prompt.RunAsync($"{bench.Import}; $all = & {{ {topologies} }} | Get-EtcdCluster");
+            string states = bench.NewPath();
+            await prompt.RunAsync($"$all.State | Set-Content {states}");
+            await clusters[0].ResetAsync();
+            return (took, clusters.Length - File.ReadLines(states).Count(state => state != "Unknown"));
+        }
+        finally
+        {
+            foreach (LabCluster cluster in clusters)
+            {
+                cluster.Dispose();
+            }
         }
     }
 

@@ -29,7 +29,7 @@ on_all() { # COMMAND [INPUT-FILE]
 }
 
 etcdctl() {
-    "$root/usr/lib/etcdha-lab/etcdctl" --cacert "$pki/etcd/ca.crt" --cert "$pki/etcd/peer.crt" --key "$pki/etcd/peer.key" "$@"
+    ${launcher-} "$root/usr/lib/etcdha-lab/etcdctl" --cacert "$pki/etcd/ca.crt" --cert "$pki/etcd/peer.crt" --key "$pki/etcd/peer.key" "$@"
 }
 
 listens() { (: <>"/dev/tcp/$1/2379") 2>/dev/null; }
@@ -97,6 +97,16 @@ longest_write_gap() {
     echo $((longest / 1000))
 }
 
+longest_write_gap_with_watches() {
+    local address watchers=()
+    for address in "${addresses[@]}"; do
+        launcher='exec' etcdctl --endpoints "https://$address:2379" watch none &>/dev/null &
+        watchers+=($!)
+    done
+    longest_write_gap
+    kill "${watchers[@]}" 2>/dev/null || :
+}
+
 remove_backups() { rm -rf backups; }
 
 backup() {
@@ -126,6 +136,17 @@ lose_last_member() {
 replace() {
     lose_last_member
     timed replace_last
+}
+
+save_and_replace() {
+    lose_last_member
+    timed save_and_replace_last
+    rm rival.db
+}
+
+save_and_replace_last() {
+    etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save rival.db
+    replace_last
 }
 
 replace_last() {
