@@ -15,11 +15,11 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
 
     public static async Task<MemberFacts> AtAsync(
         HostSession session, MemberTarget target, IEnumerable<HostQuery> queries, IReadOnlyList<string> texts,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, HostAnswer? known = null)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(target.Topology, target.Member);
         HostQuery<IReadOnlyDictionary<string, string>> text = TextsOf(texts);
-        HostAnswer answer = await session.QueryAsync([.. queries, etcd, text], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([.. queries, etcd, text], cancellationToken, known: known);
         return new MemberFacts(target, answer, answer.Of(etcd), answer.Of(text));
     }
 

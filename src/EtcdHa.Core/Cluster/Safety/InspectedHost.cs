@@ -20,6 +20,9 @@ internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyList<OperationRecord> Operations)
 {
+    /// <summary>The response that these facts were parsed from, so that a later query need not repeat it.</summary>
+    public HostAnswer? Answer { get; init; }
+
     public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
 
     public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
@@ -145,6 +148,7 @@ internal sealed partial record InspectedHost(
         InspectedHost Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
+                Answer = answer,
                 AppliedSettings = answer.Of(decisions),
                 Data = answer.Of(data),
                 DatabaseSize = answer.Of(data).DatabaseSize,

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -35,6 +36,9 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>The one component to plan, with the staging folder as it is. Null to plan all components and the staging folder.</summary>
     public HostComponent? Only { get; init; }
 
+    /// <summary>Hosts that have just been inspected. Only for a plan that is only shown, or made again under the locks.</summary>
+    public IReadOnlyList<InspectedHost> Inspected { get; init; } = [];
+
     private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
 
     /// <summary>Inspects the staging folder, the hosts and the running cluster, creates a plan, and reports its warnings.</summary>
@@ -52,7 +56,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
         IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(
-            request, (session, target, token) => HostComponent.ObserveAsync(session, target, Components, token), cancellationToken);
+            request, (session, target, token) => HostComponent.ObserveAsync(session, target, Components, AnswerOf(session), token),
+            cancellationToken);
         long observedAt = context.Clock.GetTimestamp();
         if (Only is null && CaKeyPlacement.MayChoose(request.Topology))
         {
@@ -119,6 +124,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         return new(request, plan with { Warnings = warnings }, staged, allFacts, observedAt);
     }
+
+    private HostAnswer? AnswerOf(HostSession session) => Inspected.FirstOrDefault(host => host.HostName == session.HostName)?.Answer;
 
     private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null
         ? StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys)

@@ -24,18 +24,20 @@ internal abstract class HostComponent
     public abstract IEnumerable<string> Describe(MemberTarget target);
 
     /// <summary>Inspects a host for the given components, in one SSH round trip.</summary>
+    /// <param name="known">An earlier response of the host. What it contains is not read again.</param>
     public static async Task<MemberFacts> ObserveAsync(
-        HostSession session, MemberTarget target, IReadOnlyList<HostComponent> components, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, IReadOnlyList<HostComponent> components, HostAnswer? known,
+        CancellationToken cancellationToken)
     {
         string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
         MemberFacts facts =
-            await MemberFacts.AtAsync(session, target, components.SelectMany(c => c.Queries(target)), texts, cancellationToken);
+            await MemberFacts.AtAsync(session, target, components.SelectMany(c => c.Queries(target)), texts, cancellationToken, known);
         return components is [StaticPodComponent pod] ? await pod.WithGeneratedManifestAsync(session, facts, cancellationToken) : facts;
     }
 
-    /// <inheritdoc cref="ObserveAsync(HostSession, MemberTarget, IReadOnlyList{HostComponent}, CancellationToken)"/>
+    /// <summary>Inspects a host for all components, in one SSH round trip.</summary>
     public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
-        => ObserveAsync(session, target, All, cancellationToken);
+        => ObserveAsync(session, target, All, known: null, cancellationToken);
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
