@@ -311,7 +311,8 @@ verb_trace() {
     done
     [ -n "$listener" ] || die "sshd is not running on $1"
     dir=$(machine_dir "$1")
-    (join_cgroup trace && exec strace -f -qq -z -e trace=execve -e signal=none -o "$dir/trace" -p "$listener") </dev/null &>"$dir/trace.log" &
+    (join_cgroup trace && exec strace -f -qq -z -e trace=execve -e signal=none -o "$dir/trace" -p "$listener") \
+        </dev/null &>"$dir/trace.log" &
     echo $! >"$dir/trace.pid"
     while grep -q '^TracerPid:.0$' "/proc/$listener/status"; do
         kill -0 $! 2>/dev/null || die "strace failed: $(cat "$dir/trace.log")"

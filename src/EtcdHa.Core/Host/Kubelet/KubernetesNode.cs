@@ -11,20 +11,17 @@ internal static class KubernetesNode
     // variables. A path is ignored if the file does not exist, because kubeadm's drop-in names kubeconfig files even on a host that never
     // joined a cluster.
     private const string Script = """
-        words= variables= files= previous=
+        words= files= previous=
         property kubelet.service MainPID
         if mentions "/proc/${value:-0}/cmdline" kubeconfig; then
             words=$({ tr '\000' ' ' < "/proc/$value/cmdline"; } 2>/dev/null) || words=
         fi
-        while IFS= read -r line; do
-            case $line in
-                ExecStart=*) words="$words ${line#*=}" ;;
-                Environment=*) variables="$variables ${line#*=}" ;;
-                EnvironmentFile*=/*) line=${line#*=}; files="$files ${line%% *}" ;;
-            esac
-        done <<END
-        $properties
-        END
+        property kubelet.service ExecStart; words="$words $values"
+        property kubelet.service Environment; variables=$values
+        for name in EnvironmentFile EnvironmentFiles; do
+            property kubelet.service "$name"
+            for word in $values; do case $word in /*) files="$files $word" ;; esac; done
+        done
         case $words in *'$'*) words="$words $variables $(grep -hv '^ *#' $files /dev/null 2>/dev/null || :)" ;; esac
         case $words in *kubeconfig*) ;; *) exit 0 ;; esac
         set -f

@@ -1,24 +1,33 @@
-# shellcheck shell=sh disable=SC2154,SC2086
+# shellcheck shell=sh disable=SC2154,SC2086,SC2034
 # "show_units UNIT..." queries systemd once, so that all values describe the same moment. The values can be secret, and are not printed.
-# "property UNIT NAME" then sets $value to one property of a unit, and $properties to all of them.
+# "property UNIT NAME" then sets $values to the lines of a property, and $value to the first line. The properties are kept in variables,
+# because a search in a long string takes quadratic time in dash.
 # "unit UNIT" prints the state of a unit. StatScript.cs reads the output. The start time is rounded up, so that a file that was written
 # before the process started never appears to be newer than the process.
 # Needs $newline and the function value_after.
 
 show_units() {
-    unit_names=$*
-    unit_blocks=$(TZ=UTC systemctl show -p LoadState -p ActiveState -p SubState -p UnitFileState -p MainPID -p FragmentPath \
+    unit_names=$* number=1
+    shown=$(TZ=UTC systemctl show -p LoadState -p ActiveState -p SubState -p UnitFileState -p MainPID -p FragmentPath \
         -p ExecStart -p Environment -p EnvironmentFiles -p NeedDaemonReload -p NextElapseUSecRealtime -- "$@")
+    while IFS='=' read -r key value; do
+        case $key in
+            '') number=$((number + 1)) ;;
+            *[!A-Za-z]*) ;;
+            *) eval "unit_${number}_$key=\${unit_${number}_$key-}\$value\$newline" ;;
+        esac
+    done <<END
+$shown
+END
 }
 property() {
-    properties=$unit_blocks$newline$newline
+    number=1
     for unit_name in $unit_names; do
         [ "$unit_name" != "$1" ] || break
-        properties=${properties#*"$newline$newline"}
+        number=$((number + 1))
     done
-    properties=${properties%%"$newline$newline"*}
-    value=$newline$properties
-    case $value in *"$newline$2="*) value=${value#*"$newline$2="}; value=${value%%"$newline"*} ;; *) value= ;; esac
+    eval "values=\${unit_${number}_$2-}"
+    value=${values%%"$newline"*}
 }
 unit() {
     printf unit
