@@ -7,12 +7,14 @@
 # Needs $newline and the function value_after.
 
 show_units() {
-    unit_names=$* number=1
+    unit_names=$* number=1 is_complete=
     shown=$(TZ=UTC systemctl show -p LoadState -p ActiveState -p SubState -p UnitFileState -p MainPID -p FragmentPath \
         -p ExecStart -p Environment -p EnvironmentFiles -p NeedDaemonReload -p NextElapseUSecRealtime -- "$@")
     while IFS='=' read -r key value; do
+        # An empty line separates the units, but can also be part of ExecStart, which systemd prints before LoadState.
+        [ "$key" != LoadState ] || is_complete=yes
         case $key in
-            '') number=$((number + 1)) ;;
+            '') [ -z "$is_complete" ] || number=$((number + 1)); is_complete= ;;
             *[!A-Za-z]*) ;;
             *) eval "unit_${number}_$key=\${unit_${number}_$key-}\$value\$newline" ;;
         esac

@@ -100,7 +100,7 @@ public sealed class NextStartRuleTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/node.conf", "");
         host.Write("/etc/default/kubelet", "ARGS='--kubeconfig=/etc/node.conf'\n");
-        File.AppendAllText(Path.Combine(host.Root, "unit"), $"\nExecStart={{ argv[]=/usr/bin/kubelet {arguments} ; pid=0 }}\n{environment}\n");
+        File.AppendAllText(Path.Combine(host.Root, "unit"), $"ExecStart={{ argv[]=/usr/bin/kubelet {arguments} ; pid=0 }}\n{environment}\n");
 
         Assert.Equal((expected, expected), await JudgeAsync(host));
     }

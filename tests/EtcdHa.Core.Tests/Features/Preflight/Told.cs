@@ -39,7 +39,10 @@ internal static class Told
             known[path] = state;
         }
 
-        return new(new(Host, "ubuntu", "ubuntu", "/home/ubuntu", known, new Dictionary<string, UnitState> { [MemberSteps.KubeletUnit] = kubelet ?? Running }), lines.ReplaceLineEndings("\n"));
+        return new(new(Host, "ubuntu", "ubuntu", "/home/ubuntu", known, new Dictionary<string, UnitState> { [MemberSteps.KubeletUnit] = kubelet ?? Running }), lines.ReplaceLineEndings("\n"))
+        {
+            Files = HostEtcd.ManifestQuery.Files.ToDictionary(file => file, _ => (string?)null),
+        };
     }
 
     public static RemoteAnswer Answer(string text) => new(Host, text);

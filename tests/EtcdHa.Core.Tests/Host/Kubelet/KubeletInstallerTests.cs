@@ -314,10 +314,10 @@ public sealed class KubeletInstallerTests
         host.Unit(pid: kubelet.Id);
         string before = host.Snapshot();
 
-        host.Write("/etc/hostname", "etcd_1\n");
-        host.Around("mount --bind /etc/hostname /proc/sys/kernel/hostname");
+        host.Write("/run/hostname", "etcd_1\n");
+        File.AppendAllText(Path.Combine(host.Root, "before"), "mount --bind /run/hostname /proc/sys/kernel/hostname\n");
         Assert.Equal("NodeNameInvalid", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
-        host.Uninstall("uname");
+        host.Write("/run/hostname", "infra0\n");
         Assert.Equal("CgroupV1Unsupported", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         Assert.Equal(before, host.Snapshot());
 
