@@ -183,13 +183,13 @@ public sealed class HostCheckTests
         ApproveFinding(EtcdCheckSeverity.Warning, OfManifest(""));
         ApproveFinding(EtcdCheckSeverity.Error, OfState("", Told.Directory));
 
-        string OfManifest(string text)
-        {
-            byte[] bytes = System.Text.Encoding.UTF8.GetBytes(text);
-            return OfState(Convert.ToBase64String(bytes), File(Sha256Sum.Of(bytes)));
-        }
+        string OfManifest(string text) => OfState(text, File(Sha256Sum.Of(System.Text.Encoding.UTF8.GetBytes(text))));
 
-        string OfState(string base64, PathState state)
-            => Line(new ManifestCheck().Evaluate(subject, Facts($"folder|\nmanifest|{base64}", null, (MemberSteps.ManifestPath, state))).First());
+        string OfState(string text, PathState state)
+        {
+            HostAnswer facts = Facts("folder|", null, (MemberSteps.ManifestPath, state));
+            facts = facts with { Files = facts.Files.Keys.ToDictionary(f => f, f => f.Path == MemberSteps.ManifestPath ? text : null) };
+            return Line(new ManifestCheck().Evaluate(subject, facts).First());
+        }
     }
 }
