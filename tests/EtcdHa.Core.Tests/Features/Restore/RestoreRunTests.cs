@@ -124,7 +124,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     public async Task Too_little_disk_space_is_refused_before_any_change()
     {
         await BuildAsync();
-        Hosts[1].Install("stat", "case $* in -f*/restore | -f*/var/lib/etcd) echo '1000|4096|0|0' ;; *) exec /usr/bin/stat \"$@\" ;; esac");
+        Hosts[1].Install("stat", "case $* in -f*) echo '1000|4096|0|0' ;; *) exec /usr/bin/stat \"$@\" ;; esac");
 
         await RequireRefusedAsync("RestoreDiskTooSmall", Survivor);
     }
