@@ -7,6 +7,8 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>A real pwsh that is given one line after the other, and times each itself.</summary>
 internal sealed class Prompt : IDisposable
 {
+    private const string AnswerPrefix = "answer: ";
+
     private static readonly string Dll = Path.Combine(
         typeof(Prompt).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!,
         "pwsh.dll");
@@ -40,12 +42,12 @@ internal sealed class Prompt : IDisposable
         string? answer;
         do
         {
-            // A procedure first prints a line for each phase, such as "[1/5] create-configs: Completed".
+            // A command can first print its phases and the next steps.
             answer = await _pwsh.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(10));
         }
-        while (answer is ['[', ..]);
+        while (answer?.StartsWith(AnswerPrefix, StringComparison.Ordinal) == false);
 
-        return double.TryParse(answer, CultureInfo.InvariantCulture, out double took)
+        return double.TryParse(answer?[AnswerPrefix.Length..], CultureInfo.InvariantCulture, out double took)
             ? took : throw new InvalidOperationException($"{line}: {answer}");
     }
 

@@ -6,9 +6,9 @@ while ($line = [Console]::In.ReadLine()) {
         $block = [scriptblock]::Create($line)
         $watch = [Diagnostics.Stopwatch]::StartNew()
         $null = . $block
-        [Console]::WriteLine("$($watch.Elapsed.TotalMilliseconds)")
+        [Console]::WriteLine("answer: $($watch.Elapsed.TotalMilliseconds)")
     }
     catch {
-        [Console]::WriteLine("$_".ReplaceLineEndings(' '))
+        [Console]::WriteLine("answer: $_".ReplaceLineEndings(' '))
     }
 }
