@@ -118,6 +118,16 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
         return 2 * losses.Length > members.Count ? losses[0] : null;
     }
 
+    /// <summary>
+    /// Checks whether etcd's member list is part of data that went back in time. Members that start empty get the list from their
+    /// manifests, so it can lack the member that still has the data. False if most of the listed members are unknown, because a restore
+    /// would leave them running.
+    /// </summary>
+    /// <param name="listed">The length of the member list.</param>
+    /// <param name="known">How many of the listed members the caller knows.</param>
+    public bool IsMemberListOutdated(string? clusterId, IReadOnlyDictionary<EtcdMember, UidKey> members, int listed, int known)
+        => members.Count > 0 && QuorumRule.IsMajority(known, listed) && LossOf(clusterId, members) is not null;
+
     private DataLoss? LossOf(string? clusterId, UidKey member, string? hadKey)
     {
         // A member that has the key may have got it after a loss that only a copy without the key shows.

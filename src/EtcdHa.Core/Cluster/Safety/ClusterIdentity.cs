@@ -91,13 +91,32 @@ internal sealed record ClusterIdentity(string? Uid)
         => new(backup.Uid) { ClusterIds = [backup.ClusterId], UniqueValues = [backup.ClusterId] };
 
     /// <summary>
-    /// Checks whether the UID in etcd's key is that of the running cluster. A cluster that was filled by hand from a snapshot of another
-    /// cluster has the other's key.
+    /// Chooses the UID of the cluster that runs with an ID. The hosts' records come first, because they survive the loss of the data, and
+    /// then etcd's key. The topology comes last, because another cluster may have taken over its addresses. If none of them has a UID, it
+    /// is derived from the ID and the CA.
     /// </summary>
-    /// <param name="caSha256">The fingerprint of the hosts' CA. Without it, the key is the only evidence, and counts.</param>
-    /// <param name="recorded">The UIDs in the hosts' records and in the topology.</param>
-    public static bool IsOwnKey(string uid, string clusterId, string? caSha256, IEnumerable<string?> recorded)
-        => recorded.Contains(uid) || caSha256 is null || uid == ClusterUid.Derive(clusterId, caSha256);
+    /// <param name="caSha256">The fingerprint of the hosts' CA; null if unknown.</param>
+    /// <param name="keys">The UIDs in the members' keys.</param>
+    public static string ChooseUid(
+        EtcdTopology topology, string clusterId, string? caSha256, IReadOnlyList<ClusterRecord> records, IEnumerable<string?> keys)
+    {
+        string derived = ClusterUid.Derive(clusterId, caSha256);
+        string?[] known = [derived, topology.ClusterUid, .. records.Select(record => record.Uid)];
+        string[] found =
+        [
+            .. records.Where(record => record.ClusterId == clusterId).OrderByDescending(record => record.Revision).Select(r => r.Uid),
+
+            // A cluster that was filled by hand from a snapshot of another cluster has the other's key. Without a CA, the key is the only
+            // evidence, and counts.
+            .. keys.OfType<string>().Where(key => caSha256 is null || known.Contains(key)),
+        ];
+        if (topology.ClusterUid is { } expected && (found.Contains(expected) || (found.Length == 0 && topology.ClusterId == clusterId)))
+        {
+            return expected;
+        }
+
+        return found.FirstOrDefault() ?? derived;
+    }
 
     /// <summary>Decides whether something belongs to this cluster. No other code answers this question.</summary>
     public Ownership Owns(ClusterIdentity found)

@@ -31,18 +31,8 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
         string? id = view.Quorum.ClusterId ?? view.Quorum.Members.Select(m => m.Health?.ClusterId).OfType<string>().FirstOrDefault();
 
         ClusterRecord[] records = [.. hosts.SelectMany(host => host.Answer.Of(ClusterRecord.Query))];
-        string?[] known = [topology.ClusterUid, .. records.Select(record => record.Uid)];
-        string[] recorded =
-        [
-            .. records.Where(record => record.ClusterId == id).Select(record => record.Uid),
-            .. keys.Values.Select(key => key.Uid).OfType<string>().Where(key => ClusterIdentity.IsOwnKey(key, id!, caSha256, known)),
-        ];
-
-        // The topology comes last, because another cluster may have taken over its addresses.
-        string? uid = recorded.Contains(topology.ClusterUid) ? topology.ClusterUid
-            : recorded.FirstOrDefault()
-                ?? (id is null || id == topology.ClusterId ? topology.ClusterUid : null)
-                ?? (id is null ? null : ClusterUid.Derive(id, caSha256));
+        string? uid = id is null ? topology.ClusterUid
+            : ClusterIdentity.ChooseUid(topology, id, caSha256, records, keys.Values.Select(key => key.Uid));
         ClusterIdentity cluster = ClusterIdentity.Of(topology with { ClusterId = id ?? topology.ClusterId, ClusterUid = uid });
         if (ClusterIdentity.Of(topology).Owns(cluster) == Ownership.Foreign)
         {

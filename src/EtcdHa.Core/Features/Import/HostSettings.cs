@@ -17,10 +17,10 @@ internal static class HostSettings
     /// <param name="hosts">The hosts that were inspected, by member name.</param>
     /// <param name="warnings">The list that warnings are added to. A host gets a warning if a topology cannot represent the settings in the
     /// host's etcd manifest.</param>
-    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
+    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
-        foreach (EtcdMember member in topology.Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Files.Manifest.Length > 0))
+        foreach (EtcdMember member in topology.Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Manifest.Length > 0))
         {
             try
             {
@@ -39,7 +39,7 @@ internal static class HostSettings
             topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());
         }
 
-        EtcdKeyAlgorithm?[] algorithms = [.. hosts.Values.Select(h => Certificate(h, KubeadmCertificates.ServerName)?.KeyAlgorithm)];
+        EtcdKeyAlgorithm?[] algorithms = [.. hosts.Values.Select(h => h.Certificate(KubeadmCertificates.ServerName)?.KeyAlgorithm)];
         if (KubeadmApiVersions.Of(topology) == KubeadmApiVersions.WithLists && algorithms.OfType<EtcdKeyAlgorithm>().Distinct().ToArray()
             is [var algorithm])
         {
@@ -59,7 +59,7 @@ internal static class HostSettings
     // Returns the etcd settings found on one host, as a topology that contains only that host's member. The settings come from the host's
     // etcd manifest and its kubeadmcfg.yaml. If the two files disagree, the manifest is used, because kubeadmcfg.yaml is only a copy in a
     // user's home directory and may be outdated.
-    private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
+    private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, ObservedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
         {
@@ -72,11 +72,11 @@ internal static class HostSettings
             return own;
         }
 
-        string clientUrl = host.Files.Settings["advertise-client-urls"] ?? member.ClientUrl(topology);
+        string clientUrl = host.Settings["advertise-client-urls"] ?? member.ClientUrl(topology);
         var found = new ObservedMember(
-            host.Files.HostName, member.Name, [member.PeerUrl(topology)], clientUrl.Split(','), host.Files.Manifest)
+            host.HostName, member.Name, [member.PeerUrl(topology)], clientUrl.Split(','), host.Manifest)
         {
-            Settings = host.Files.Settings,
+            Settings = host.Settings,
             PeerCertSans = [member.Address],
         };
         var hints = new ObservedSettings
@@ -92,7 +92,7 @@ internal static class HostSettings
         return topology.ImageTag is null ? imported : imported with { ImageTag = EtcdImage.TagOf(imported) };
     }
 
-    private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, SurveyedHost host)
+    private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, ObservedHost host)
     {
         if (host.Config is not { } config || config.NodeName != member.Name)
         {
@@ -103,7 +103,7 @@ internal static class HostSettings
         config = config with { ExtraArgs = [.. config.ExtraArgs.Select(a => a.Name == alone.Name ? alone : a)] };
         try
         {
-            return KubeadmConfigImport.Join([new(host.Files.HostName, config, [])]).Topology;
+            return KubeadmConfigImport.Join([new(host.HostName, config, [])]).Topology;
         }
         catch (EtcdTopologyException)
         {
@@ -111,8 +111,8 @@ internal static class HostSettings
         }
     }
 
-    private static bool MatchesManifest(EtcdTopology view, SurveyedHost host)
-        => BootstrapFlags.AreEquivalent(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
+    private static bool MatchesManifest(EtcdTopology view, ObservedHost host)
+        => BootstrapFlags.AreEquivalent(EtcdManifest.Write(view, view.Members[0]), host.Manifest);
 
     private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
     {
@@ -186,11 +186,11 @@ internal static class HostSettings
     }
 
     private static (IReadOnlyList<string> Shared, Dictionary<string, IReadOnlyList<string>> Own) Sans(
-        EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, string certificate, IReadOnlyList<string> listed,
+        EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, string certificate, IReadOnlyList<string> listed,
         Func<EtcdMember, IReadOnlyList<string>> ofMember)
     {
         Dictionary<string, string[]> found = topology.Members
-            .Where(m => hosts.TryGetValue(m.Name, out SurveyedHost? host) && Certificate(host, certificate) is not null)
+            .Where(m => hosts.TryGetValue(m.Name, out ObservedHost? host) && host.Certificate(certificate) is not null)
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
@@ -206,9 +206,9 @@ internal static class HostSettings
 
     // Returns the extra SANs of one certificate on a host, in the order of the host's kubeadmcfg.yaml. IP addresses are left out unless
     // kubeadmcfg.yaml or the topology lists them, because the certificate may still contain an address that the member no longer has.
-    private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
+    private static string[] SansOf(EtcdMember member, ObservedHost host, string certificate, string[] listed)
     {
-        string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);
+        string[] names = host.SansOf(certificate);
         IReadOnlyList<string>? configured = host.Config?.NodeName != member.Name ? null
             : certificate == KubeadmCertificates.ServerName ? host.Config.ServerCertSans : host.Config.PeerCertSans;
         string?[] automatic = [member.Name, member.Address, member.DnsName, "localhost", "127.0.0.1", "::1"];
@@ -221,6 +221,4 @@ internal static class HostSettings
                     StringComparer.OrdinalIgnoreCase),
         ];
     }
-
-    private static CertificateDocument? Certificate(SurveyedHost host, string name) => ClusterImporter.Certificate(host.Certificates, name);
 }

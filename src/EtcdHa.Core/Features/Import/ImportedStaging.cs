@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Staging;
@@ -16,10 +17,13 @@ internal sealed record ImportedCertificates(
 }
 
 /// <summary>
-/// Creates the staging folder for a cluster that Import-EtcdCluster takes over. The members' private keys are not copied from their hosts.
+/// Creates or updates a staging folder with the files from the hosts. The members' private keys are not copied, and one in the folder is
+/// deleted if it no longer matches its certificate. An outdated CA key is renamed instead, because the folder may hold its only copy.
 /// </summary>
-internal static class ImportedStaging
+internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
+    private readonly StagingFiles _files = folder.Files;
+
     /// <summary>Throws unless the staging folder is empty or was created by an earlier Import-EtcdCluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderNotEmpty</c>.</exception>
     public static void RequireEmptyOrImported(string stagingPath)
@@ -32,28 +36,134 @@ internal static class ImportedStaging
         }
     }
 
-    /// <summary>Writes the staging folder. Files whose content is unchanged are not rewritten.</summary>
-    public static void Write(EtcdTopology topology, string stagingPath, ImportedCertificates certificates)
+    /// <summary>Writes the staging folder. After an interruption, it is safe to call this method again.</summary>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
+    public void Write(DateTimeOffset now)
     {
-        var folder = new StagingFolder(stagingPath);
-        StagedTopology.Write(topology, stagingPath);
-        if (certificates.CaKey is { } key)
+        using StagingLock held = StagingLock.Take(folder.Path);
+        IReadOnlyList<EtcdMember> before = StagedTopology.Find(folder.Path)?.Members ?? [];
+        foreach (EtcdMember gone in before.ExceptBy(topology.Members.Select(m => m.Name), m => m.Name))
         {
-            folder.Files.Write(folder.CaKeyPath, key, secret: true, replace: true);
+            folder.RemoveMember(gone);
         }
 
-        folder.Files.WriteText(folder.CaCertificatePath, certificates.CaPem);
+        bool wasRenewed = topology.Members.Any(IsReplaced);
+        StagedTopology.Write(topology, folder.Path);
+        WriteCa();
         foreach (EtcdMember member in topology.Members)
         {
             folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(topology, member));
-            folder.Files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), certificates.CaPem);
-            foreach (string name in KubeadmCertificates.LeafNames)
+            folder.DeleteGenerated(folder.ManifestPath(member));
+            _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), Ca);
+            if (LeavesOf(member) is { } leaves)
             {
-                if (certificates.MemberCertificates.GetValueOrDefault(member.Name)?.GetValueOrDefault(name) is { } pem)
-                {
-                    folder.Files.WriteText(folder.CertificatePath(member, name), pem);
-                }
+                WriteLeaves(member, leaves);
+            }
+            else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
+            {
+                // Delete the member's certificates and keys from the staging folder, because they may be outdated and the current files
+                // could not be read from the host. The next command that needs the certificates issues new ones.
+                DeleteLeaves(member, folder.KeyPath);
+                DeleteLeaves(member, folder.CertificatePath);
             }
         }
+    }
+
+    private string Ca => _files.ReadText(folder.CaCertificatePath)!;
+
+    private IReadOnlyDictionary<string, string>? LeavesOf(EtcdMember member)
+        => found.MemberCertificates.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
+            ? leaves : null;
+
+    private bool IsReplaced(EtcdMember member) => LeavesOf(member) is { } leaves && KubeadmCertificates.LeafNames.Any(
+        name => _files.ReadText(folder.CertificatePath(member, name)) is { } staged && leaves.GetValueOrDefault(name, staged) != staged);
+
+    private bool AreLeavesValid(EtcdMember member, DateTimeOffset now) => KubeadmCertificates.LeavesOf(topology, member).All(
+        profile => _files.ReadText(folder.CertificatePath(member, profile.Name)) is not { } pem
+            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotInspected, Ca, profile, topology.KeyAlgorithm, now).Count == 0);
+
+    private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
+    {
+        // If any of the member's private keys in the staging folder does not match its certificate on the host, delete all of the member's
+        // keys from the staging folder. Later commands then use the keys that are on the host.
+        string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
+        if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
+        {
+            DeleteLeaves(member, folder.KeyPath);
+        }
+
+        foreach (string name in names)
+        {
+            _files.WriteText(folder.CertificatePath(member, name), leaves[name]);
+        }
+    }
+
+    private void DeleteLeaves(EtcdMember member, Func<EtcdMember, string, string> pathOf)
+    {
+        foreach (string name in KubeadmCertificates.LeafNames)
+        {
+            _files.Delete(pathOf(member, name));
+        }
+    }
+
+    private bool IsKeyOf(string certificate, string keyPath)
+        => folder.ReadPublicKey(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
+
+    private void WriteCa()
+    {
+        // If a CA rotation was started from this staging folder and is unfinished, keep the folder's CA files. The rotation cannot continue
+        // without them.
+        var rotation = new StagedRotation(folder);
+        if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
+            || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
+                && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+        {
+            warn("The CA files in the staging folder were kept, because a CA rotation is unfinished. "
+                + "Run Update-EtcdCertificateAuthority to continue the rotation.");
+            return;
+        }
+
+        string[] names = [KubeadmCertificates.CaName, .. StagedRotation.Names];
+        foreach (string name in names.Where(name => !IsKeyOf(found.CaPem, folder.CaPath(name, ".key"))))
+        {
+            Retire(name);
+        }
+
+        if (found.CaKey is { } key)
+        {
+            _files.Write(folder.CaKeyPath, key, secret: true, replace: true);
+        }
+        else if (names.Concat(folder.RetiredCas).Select(name => folder.CaPath(name, ".key"))
+            .FirstOrDefault(path => IsKeyOf(found.CaPem, path)) is { } kept)
+        {
+            CopyKey(kept, folder.CaKeyPath);
+        }
+
+        _files.WriteText(folder.CaCertificatePath, found.CaPem);
+        rotation.DeleteFiles();
+    }
+
+    private void Retire(string name)
+    {
+        string key = folder.CaPath(name, ".key");
+        if (_files.Read(key) is not { } bytes)
+        {
+            return;
+        }
+
+        string retired = StagingFolder.RetiredCa + Sha256Sum.Of(bytes)[..8];
+        CryptographicOperations.ZeroMemory(bytes);
+        CopyKey(key, folder.CaPath(retired, ".key"));
+        _files.WriteText(folder.CaPath(retired, ".crt"), _files.ReadText(folder.CaPath(name, ".crt")) ?? "");
+        _files.Delete(key);
+        warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.CaPath(retired, ".key")}."
+            + (found.CaKey is null ? " To copy the current CA key from its host, run the command again with -IncludeCaKey." : ""));
+    }
+
+    private void CopyKey(string from, string to)
+    {
+        byte[] key = _files.Read(from)!;
+        _files.Write(to, key, secret: true, replace: true);
+        CryptographicOperations.ZeroMemory(key);
     }
 }

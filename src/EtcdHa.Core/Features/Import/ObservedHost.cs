@@ -1,6 +1,9 @@
 using System.Buffers.Text;
 using System.Text;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -13,14 +16,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>The information that was read from an etcd member's host while a running cluster is being imported into a topology.</summary>
-/// <param name="Manifest">The text of the etcd manifest.</param>
+/// <summary>
+/// A host for which no current topology is known. It may run a member of the cluster, a member of another cluster, or no member at all.
+/// </summary>
+/// <param name="Via">The member whose SSH settings reach the host.</param>
+/// <param name="Manifest">The text of the etcd manifest, also of a stopped member; empty if the host has none.</param>
 /// <param name="Settings">The settings that etcd runs with, or would start with. Paths in the settings refer to the host's file system, not
 /// the container's.</param>
-/// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home directory, or null if there is none.</param>
-/// <param name="KubeletVersion">The version from <c>kubelet --version</c>, or null if it is unknown.</param>
-internal sealed record ObservedHost(
-    string HostName, string Manifest, EtcdCommandLine Settings, string? KubeadmConfig, string? KubeletVersion)
+internal sealed record ObservedHost(EtcdMember Via, string HostName, string Manifest, EtcdCommandLine Settings)
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
@@ -51,6 +54,41 @@ internal sealed record ObservedHost(
         }
 
         """;
+
+    public string? Name => Settings["name"];
+
+    public string? PeerUrl => Settings["initial-advertise-peer-urls"]?.Split(',')[0];
+
+    public bool IsEtcdRunning { get; init; }
+
+    /// <summary>Null if the host has no readable etcd data.</summary>
+    public string? ClusterId { get; init; }
+
+    /// <summary>Null if the host has no readable etcd data.</summary>
+    public string? MemberId { get; init; }
+
+    public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
+
+    public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
+
+    /// <summary>The certificates in PEM format, by kubeadm's name, such as <c>etcd/server</c>. Missing files are omitted.</summary>
+    public IReadOnlyDictionary<string, string> Certificates { get; init; } = new Dictionary<string, string>();
+
+    public string? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
+
+    public string CaKeyPath => CertificatePaths.KeyBeside(CertificateFiles[0].Path);
+
+    public ClusterIdentity Identity => ClusterIdentity.OfHost(
+        ClusterId, Records, Placed(KubeadmCertificates.CaName), Placed(KubeadmCertificates.PeerName));
+
+    /// <summary>The text of kubeadmcfg.yaml; null if there is none, or if the topology lists it as unmanaged.</summary>
+    public string? KubeadmConfig { get; init; }
+
+    /// <summary>Null if <see cref="KubeadmConfig"/> is null or invalid.</summary>
+    public KubeadmEtcdConfig? Config { get; init; }
+
+    /// <summary>The version from <c>kubelet --version</c>; null if it is unknown.</summary>
+    public string? KubeletVersion { get; init; }
 
     /// <summary>
     /// The custom settings in the host's KubeletConfiguration file, as JSON; null if there are none. The file is looked for only at the
@@ -109,46 +147,57 @@ internal sealed record ObservedHost(
         }
     }
 
-    /// <summary>Inspects the etcd on a host, whether or not it is running.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>: the host has neither an etcd process nor a manifest.</exception>
-    public static async Task<ObservedHost> InspectAsync(HostSession session, CancellationToken cancellationToken)
+    /// <summary>Inspects the data directory and the ports that the topology gives the member. The host may have no etcd.</summary>
+    public static async Task<ObservedHost> InspectAsync(
+        HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
-        HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
-        HostQuery<IReadOnlyDictionary<string, string>> texts =
-            MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath, KubeletOptions.DefaultConfigPath]);
-        HostAnswer answer = await session.QueryAsync(
-            [processes, texts, HostEtcd.ManifestQuery, KubeletFacts.Query, OperationRecord.Query, new HostQuery(Script)],
-            cancellationToken);
-        IReadOnlyList<EtcdProcess> running = answer.Of(processes);
-        if ((answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery)) is not { } manifest)
+        InspectedHost inspected = await session.QueryAsync(InspectedHost.Query(topology, via), cancellationToken);
+        string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
+        ObservedHost host = Of(inspected, inspected.Etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []));
+        return host with { Certificates = await host.CertificatesAsync(session, cancellationToken) };
+    }
+
+    /// <summary>Finds the etcd on a host, whatever its paths and ports are, and the tool that manages it.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>: the host has neither an etcd process nor a manifest.</exception>
+    public static async Task<ObservedHost> DiscoverAsync(HostSession session, EtcdMember via, CancellationToken cancellationToken)
+    {
+        HostQuery<InspectedHost> query = InspectedHost.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
+        HostAnswer answer = await session.QueryAsync([query, texts, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
+        InspectedHost inspected = answer.Of(query);
+        ObservedHost host = (inspected.Etcd.Manifest ?? inspected.Etcd.Stopped) is null
+            ? await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken)
+            : OfStaticPod(session, inspected, answer, answer.Of(texts).GetValueOrDefault(KubeletOptions.DefaultConfigPath));
+
+        // The settings show where the data and the CA key are.
+        EtcdMember member = via with { ExtraArgs = [new("trusted-ca-file", host.CertificateFiles[0].Path)] };
+        if (host.Settings[WalVolume.Flag] is { } log)
         {
-            return await OfServiceAsync(session, running, [.. answer.Rows("unit", 2)], cancellationToken);
+            member = member with { ExtraArgs = [.. member.ExtraArgs, new(WalVolume.Flag, log)] };
         }
 
-        string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
-            ? "--etcd-servers=" + servers
-            : answer.Of(KubeletFacts.Query).Kubeconfig ?? answer.Value("control-plane");
-        ObservedPod? pod = ObservedPod.Read(manifest);
-        EtcdProcess? own = running.OrderBy(p => p.Settings["name"] != pod?.Settings([])["name"]).FirstOrDefault();
-        EtcdCommandLine settings = (pod is null ? own?.Settings : own?.Settings.OnHost(pod.Volumes) ?? pod.Settings([]))
-            ?? throw NotRunning(session);
-
-        // A migration points the API server at the new members, but the old member beside it is still stacked.
-        bool isOldMember = answer.Value("etcd-servers") is not null
-            && answer.Of(OperationRecord.Query).OfType<MigrationRecord>().FirstOrDefault() is { } migration
-            && migration.NewMembers.All(member => new EtcdMember(member).Name != settings["name"]);
-        evidence ??= isOldMember ? "its migration is unfinished" : null;
-        return new(
-            session.HostName, manifest, settings,
-            answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
+        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(host.WithDataDirectory, member);
+        HostQuery<AppliedSettings> applied = AppliedSettings.Query(Unknown, member);
+        answer = await session.QueryAsync([data, applied], cancellationToken);
+        WalMetadata? ids = answer.Of(data).Metadata;
+        return host with
         {
-            ManagedBy = evidence is null ? EtcdManager.EtcdHa : EtcdManager.Kubeadm,
-            Evidence = evidence,
-            ForcesNewCluster = pod?.ForcesNewCluster == true || settings.ForcesNewCluster,
-            KubeletSetting = answer.Of(texts).TryGetValue(KubeletOptions.DefaultConfigPath, out string? kubelet)
-                ? KubeletFields.SettingsIn(kubelet) : null,
+            ClusterId = ids is null ? null : EtcdIds.Hex(ids.Value.ClusterId),
+            MemberId = ids is null ? null : EtcdIds.Hex(ids.Value.MemberId),
+            AppliedSettings = answer.Of(applied),
+            Certificates = await host.CertificatesAsync(session, cancellationToken),
         };
     }
+
+    /// <summary>Checks whether the host's CA file contains at least one of the given PEM-encoded CA certificates.</summary>
+    public bool Trusts(string? cas)
+        => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
+
+    public CertificateDocument? Certificate(string name)
+        => Certificates.TryGetValue(name, out string? pem) ? CertificateDocument.TryRead(pem, out _) : null;
+
+    public string[] SansOf(string certificate) => [.. Certificate(certificate)?.Extensions.AlternativeNames
+        .Where(n => n.Kind is AlternativeName.Dns or AlternativeName.IP).Select(n => n.Value) ?? []];
 
     /// <summary>Returns the host's manifest. For a service, returns a manifest that would run etcd with the same settings.</summary>
     /// <param name="image">The image that stands for the etcd program of a service.</param>
@@ -171,18 +220,7 @@ internal sealed record ObservedHost(
             """;
     }
 
-    /// <summary>Reads the cluster ID and the member ID from the data on the host. Returns null if the host has no readable data.</summary>
-    public async Task<WalMetadata?> DataIdsAsync(HostSession session, CancellationToken cancellationToken)
-    {
-        var member = new EtcdMember("", "") { ExtraArgs = Settings[WalVolume.Flag] is { } log ? [new(WalVolume.Flag, log)] : [] };
-        return (await session.QueryAsync(DataDirectoryState.Query(WithDataDirectory, member), cancellationToken)).Metadata;
-    }
-
-    /// <summary>
-    /// Returns the host's certificates in PEM format, including the CA certificate. The dictionary key is kubeadm's name for the
-    /// certificate, such as <c>etcd/server</c>. A certificate whose file is missing is omitted.
-    /// </summary>
-    public async Task<IReadOnlyDictionary<string, string>> CertificatesAsync(HostSession session, CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, string>> CertificatesAsync(HostSession session, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = CertificateFiles;
         var query = new HostQuery<string[]>(
@@ -193,25 +231,76 @@ internal sealed record ObservedHost(
             .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
     }
 
+    private PlacedCertificate? Placed(string name) => Certificates.TryGetValue(name, out string? pem) ? new(pem, default) : null;
+
+    private static ObservedHost Of(InspectedHost host, EtcdCommandLine settings)
+        => new(host.Member, host.HostName, host.Etcd.Manifest ?? host.Etcd.Stopped ?? "", settings)
+        {
+            IsEtcdRunning = host.Etcd.Own.Count > 0,
+            ForcesNewCluster = host.Etcd.ForcesNewCluster || settings.ForcesNewCluster,
+            ClusterId = host.ClusterId,
+            MemberId = host.MemberId,
+            Records = host.Records,
+            AppliedSettings = host.AppliedSettings,
+            KubeadmConfig = host.KubeadmConfig,
+            Config = TryRead(host.KubeadmConfig, host.HostName),
+        };
+
+    private static KubeadmEtcdConfig? TryRead(string? config, string source)
+    {
+        try
+        {
+            return config is null ? null : KubeadmConfigReader.Read(config, source).Config;
+        }
+        catch (EtcdTopologyException)
+        {
+            return null;
+        }
+    }
+
+    private static ObservedHost OfStaticPod(HostSession session, InspectedHost host, HostAnswer answer, string? kubeletConfig)
+    {
+        string? name = host.Etcd.NextStart?["name"];
+        host = host with { Etcd = host.Etcd with { Own = [.. host.Etcd.All.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
+        EtcdCommandLine settings = host.Etcd.Settings ?? throw NotRunning(session);
+        string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
+            ? "--etcd-servers=" + servers
+            : host.Etcd.Kubeconfig ?? answer.Value("control-plane");
+
+        // A migration points the API server at the new members, but the old member beside it is still stacked.
+        bool isOldMember = answer.Value("etcd-servers") is not null
+            && answer.Of(OperationRecord.Query).OfType<MigrationRecord>().FirstOrDefault() is { } migration
+            && migration.NewMembers.All(member => new EtcdMember(member).Name != settings["name"]);
+        evidence ??= isOldMember ? "its migration is unfinished" : null;
+        return Of(host, settings) with
+        {
+            ManagedBy = evidence is null ? EtcdManager.EtcdHa : EtcdManager.Kubeadm,
+            Evidence = evidence,
+            KubeletVersion = answer.Of(KubeletFacts.Query).Version,
+            KubeletSetting = kubeletConfig is null ? null : KubeletFields.SettingsIn(kubeletConfig),
+        };
+    }
+
     // The process query ignores an etcd that runs neither as root nor as the owner of the given directory. A system service is trusted
     // whatever its user, so it is queried again with its own /proc directory, which belongs to that user.
     private static async Task<ObservedHost> OfServiceAsync(
-        HostSession session, IReadOnlyList<EtcdProcess> running, string[][] units, CancellationToken cancellationToken)
+        HostSession session, InspectedHost host, string[][] units, CancellationToken cancellationToken)
     {
+        IReadOnlyList<EtcdProcess> running = host.Etcd.All;
         if (running.Count == 0
             && Array.Find(units, u => u[1].Length > 0 && !u[1].StartsWith("user@", StringComparison.Ordinal)) is [var id, _])
         {
             running = await session.QueryAsync(EtcdProcess.Query(Unknown with { DataDirectory = "/proc/" + id }), cancellationToken);
         }
 
-        return running is not [{ } etcd, ..] ? throw NotRunning(session) : new(session.HostName, "", etcd.Settings, null, null)
+        return running is not [{ } etcd, ..] ? throw NotRunning(session) : Of(host with { KubeadmConfig = null }, etcd.Settings) with
         {
+            IsEtcdRunning = true,
             ManagedBy = EtcdManager.Systemd,
             WorkingDirectory = $"/proc/{etcd.Id}/cwd",
             Service = await session.QueryAsync(ServiceSettings.Query(etcd), cancellationToken),
             Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
                 : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
-            ForcesNewCluster = etcd.Settings.ForcesNewCluster,
         };
     }
 

@@ -66,11 +66,14 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdTopology))]
 public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 {
+    private const string Activity = "Importing the cluster";
     private const string OfHost = "Host";
     private const string OfTopology = "Topology";
 
+    private readonly List<FleetCluster> _clusters = [];
     private SshConnectionLease? _connections;
-    private string _staging = "";
+    private SshTargetResolver? _targets;
+    private FleetOptions? _options;
 
     /// <summary>
     /// The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.
@@ -139,9 +142,15 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
-    /// <summary>The maximum number of hosts to inspect in parallel.</summary>
+    /// <summary>The maximum number of hosts of each cluster to inspect in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+
+    /// <summary>
+    /// The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.
+    /// </summary>
+    [Parameter, ValidateRange(1, 256)]
+    public int ClusterThrottleLimit { get; set; } = FleetOptions.DefaultThrottleLimit;
 
     /// <inheritdoc/>
     protected override void BeginProcessing() => _connections = RunspaceConnections.Take();
@@ -152,18 +161,29 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         this.RequireValid(Topology);
         this.Require(SshTarget ?? (object)Topology, () =>
         {
-            _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
+            string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             TopologyRules.RequireValidName(Name);
+            EtcdTopology given = Topology ?? KnownOf(SshTarget!, Credential?.UserName);
             if (Refresh)
             {
-                TopologyRules.Validate(Topology!);
+                TopologyRules.Validate(given);
+                given = RecordedFields.FromFile(given, staging);
             }
             else
             {
-                ImportedStaging.RequireEmptyOrImported(_staging);
+                ImportedStaging.RequireEmptyOrImported(staging);
             }
+
+            _clusters.Add(new(given, given.Members, staging));
         });
-        base.ProcessRecord();
+    }
+
+    /// <inheritdoc/>
+    protected override void EndProcessing()
+    {
+        // No host is changed, so a failure skips no other cluster. Clusters that share a staging folder must still wait for each other.
+        _options = FleetOptions.Of(this, ClusterThrottleLimit, failureLimit: int.MaxValue, changesClusters: true);
+        base.EndProcessing();
     }
 
     /// <inheritdoc/>
@@ -173,70 +193,73 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         _connections?.Dispose();
     }
 
-    private protected override async Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        EtcdTopology known = Refresh ? RecordedFields.FromFile(Topology, _staging) : Topology ?? KnownOf(SshTarget, Credential?.UserName);
-        var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
-        ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-        var importer = new ClusterImporter(known, connector, targets, new EtcdHealthClient(), ThrottleLimit);
-        ImportedCluster? found;
-        await using (var work = new ClusterWork(
-            known, known.Members, _staging, ThrottleLimit, "Importing the cluster", pipeline, connector, targets))
+        if (_clusters.Count > 0)
         {
-            var refresher = new ClusterRefresher(known, _staging, importer, connector, targets, ThrottleLimit, work.Events)
-            {
-                SourceCluster = SourceCluster,
-            };
-            found = Refresh
-                ? await refresher.ObserveAsync(cancellationToken)
-                : await importer.ObserveAsync(KubernetesVersion, work.Events, cancellationToken);
+            _targets = new(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+            await new Fleet(pipeline, Activity, _options!, _connections!, _targets).RunAsync(_clusters, ImportAsync, cancellationToken);
         }
+    }
 
-        if (found is null)
+    private async Task ImportAsync(FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken)
+    {
+        string staging = cluster.StagingPath;
+        await using var work = new ClusterWork(
+            cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, _targets!);
+        var importer = new ClusterImporter(work.Context, new EtcdHealthClient(), Refresh)
+        {
+            SourceCluster = SourceCluster,
+            KubernetesVersion = KubernetesVersion,
+        };
+        if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
             return;
         }
 
-        byte[]? key = null;
+        EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, staging);
+        topology = topology with { Name = Name ?? topology.Name };
+        StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
+        string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
+        if (!await pipeline.ShouldProcessAsync(staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
+        {
+            return;
+        }
+
+        byte[]? key = IncludeCaKey ? await importer.ReadCaKeyAsync(found, cancellationToken) : null;
         try
         {
-            EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, _staging);
-            topology = topology with { Name = Name ?? topology.Name };
-            StagedEdit.Refuse(Refresh ? known : topology, _staging);
-            string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
-            if (!await pipeline.ShouldProcessAsync(_staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
+            foreach (string warning in found.Warnings)
             {
-                return;
+                pipeline.WriteWarning(warning);
             }
 
-            key = IncludeCaKey ? await importer.ReadCaKeyAsync(found, cancellationToken) : null;
-            ImportedCertificates certificates = found.Certificates with { CaKey = key };
-            found.Warnings.ToList().ForEach(pipeline.WriteWarning);
-            if (Refresh)
-            {
-                new RefreshedStaging(new(_staging), topology, certificates, pipeline.WriteWarning).Write(DateTimeOffset.UtcNow);
-                TopologyRecorder.RecordInFile(topology, _staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
-                pipeline.WriteObject(topology);
-                return;
-            }
-
-            ImportedStaging.Write(topology, _staging, certificates);
-            topology = topology with { Path = new StagingFolder(_staging).TopologyPath };
-            if (topology.ManagedBy == EtcdManager.EtcdHa)
-            {
-                EtcdMember[] inspected = [.. topology.Members.Where(m => certificates.MemberCertificates.ContainsKey(m.Name))];
-                await using var work = new ClusterWork(
-                    topology, inspected, _staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
-                WarnOfDifferences(pipeline, await new ClusterComparer(work.Context) { SkipsMembers = true }
-                    .CompareAsync(work.Request(new()), cancellationToken));
-            }
-
-            pipeline.WriteObject(topology);
+            new ImportedStaging(new(staging), topology, found.Certificates with { CaKey = key }, pipeline.WriteWarning)
+                .Write(DateTimeOffset.UtcNow);
         }
         finally
         {
             CryptographicOperations.ZeroMemory(key);
         }
+
+        if (Refresh)
+        {
+            TopologyRecorder.RecordInFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
+            pipeline.WriteObject(topology);
+            return;
+        }
+
+        topology = topology with { Path = new StagingFolder(staging).TopologyPath };
+        if (topology.ManagedBy == EtcdManager.EtcdHa)
+        {
+            EtcdMember[] inspected = [.. topology.Members.Where(m => found.Certificates.MemberCertificates.ContainsKey(m.Name))];
+            await using var imported = new ClusterWork(
+                topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, _targets!);
+            WarnOfDifferences(pipeline, await new ClusterComparer(imported.Context) { SkipsMembers = true }
+                .CompareAsync(imported.Request(new()), cancellationToken));
+        }
+
+        pipeline.WriteObject(topology);
     }
 
     private static void WarnOfDifferences(IPipeline pipeline, IReadOnlyList<EtcdDifference> differences)
@@ -244,7 +267,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         if (differences.Count > 0)
         {
             pipeline.WriteWarning(
-                "These differences were left unchanged. Compare-EtcdCluster shows them again, and Install-EtcdCluster would change them:"
+                "These differences were left unchanged. Compare-EtcdCluster shows them again:"
                     + string.Concat(differences.GroupBy(d => d.Difference)
                         .Select(same => $"\n  {string.Join(", ", same.Select(d => d.Member.Name).Distinct())}: {same.Key}")));
         }

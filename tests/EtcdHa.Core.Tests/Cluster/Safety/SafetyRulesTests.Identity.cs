@@ -233,10 +233,22 @@ public sealed partial class SafetyRulesTests
     public void A_key_identifies_a_cluster_only_if_it_was_derived_there_or_is_recorded()
     {
         string derived = ClusterUid.Derive("c", "ca");
+        EtcdTopology unknown = Prod with { ClusterId = null, ClusterUid = null };
 
-        Assert.True(ClusterIdentity.IsOwnKey(derived, "c", "ca", []));
-        Assert.True(ClusterIdentity.IsOwnKey(OwnUid, "c", "ca", [null, OwnUid]));
-        Assert.False(ClusterIdentity.IsOwnKey(derived, "b", "ca", [OwnUid]));
+        Assert.Equal(derived, ClusterIdentity.ChooseUid(unknown, "c", "ca", [], [derived]));
+        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(unknown, "c", "ca", [new("b", OwnUid, 1)], [null, OwnUid]));
+        Assert.Equal(ClusterUid.Derive("b", "ca"), ClusterIdentity.ChooseUid(unknown, "b", "ca", [new("a", OwnUid, 1)], [derived]));
+    }
+
+    [Fact]
+    public void The_UID_of_the_topology_counts_only_for_its_cluster_ID_and_only_if_the_hosts_record_no_other()
+    {
+        EtcdTopology topology = Prod with { ClusterId = "c", ClusterUid = OwnUid };
+
+        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(topology, "c", "ca", [], []));
+        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(topology, "c", "ca", [new("c", "other", 9), new("c", OwnUid, 1)], []));
+        Assert.Equal("other", ClusterIdentity.ChooseUid(topology, "c", "ca", [new("c", "other", 1)], []));
+        Assert.Equal(ClusterUid.Derive("b", "ca"), ClusterIdentity.ChooseUid(topology, "b", "ca", [], []));
     }
 
     private static EtcdBackup BackupOf(EtcdSnapshot snapshot, string uid)

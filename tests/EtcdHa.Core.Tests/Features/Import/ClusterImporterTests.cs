@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
@@ -35,7 +36,7 @@ public sealed class ClusterImporterTests
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(found.Topology));
         Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
-        ImportedStaging.Write(found.Topology, cluster.StagingPath, found.Certificates);
+        Stage(found, cluster.StagingPath);
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
         Assert.DoesNotContain(Directory.EnumerateFiles(cluster.StagingPath, "*", SearchOption.AllDirectories), f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
         cluster.Topology = found.Topology;
@@ -69,7 +70,7 @@ public sealed class ClusterImporterTests
         Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.CaKey!));
         Assert.Equal("infra0", found.Topology.CaKeyHost);
         string staging = cluster.StagingPath + "-again";
-        ImportedStaging.Write(found.Topology, staging, found.Certificates);
+        Stage(found, staging);
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.Combine(staging, "pki/etcd/ca.key")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
 
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
@@ -80,7 +81,8 @@ public sealed class ClusterImporterTests
         Directory.Delete(cluster.StagingPath, recursive: true);
         found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
         Assert.Equal("none", found.Topology.CaKeyHost);
-        ImportedStaging.Write(cluster.Topology = found.Topology, cluster.StagingPath, found.Certificates);
+        cluster.Topology = found.Topology;
+        Stage(found, cluster.StagingPath);
         Assert.True((await cluster.PlanAsync()).IsEmpty);
     }
 
@@ -169,6 +171,21 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
+    public async Task The_warning_about_a_host_without_etcd_points_to_the_status_and_not_to_a_repair()
+    {
+        await using TestCluster cluster = await BuiltAsync(2);
+        File.Delete(cluster["infra0"][MemberSteps.ManifestPath]);
+        cluster.StopEtcd("infra0");
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Equal(2, found.Topology.Members.Count);
+        string warning = Assert.Single(found.Warnings, warning => warning.Contains("assumes that infra0", StringComparison.Ordinal));
+        Assert.Contains("Get-EtcdCluster", warning, StringComparison.Ordinal);
+        Assert.DoesNotContain("Repair-", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_member_that_never_started_causes_a_warning()
     {
         await using TestCluster cluster = await BuiltAsync(1);
@@ -253,14 +270,28 @@ public sealed class ClusterImporterTests
     private static string[] Flags(TestCluster cluster, string member)
         => [.. ManifestDifference.CommandOf(cluster[member].Read(MemberSteps.ManifestPath))!.Skip(1)];
 
+    internal static ClusterContext ContextOf(TestCluster cluster, EtcdTopology given)
+    {
+        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        return new(given, cluster.StagingPath, new(cluster.Ssh, member => targets.Resolve(member, given)), null!)
+        {
+            Events = cluster.Events,
+            Ssh = new(cluster.Ssh, targets),
+        };
+    }
+
+    private static void Stage(ImportedCluster found, string path)
+        => new ImportedStaging(new(path), found.Topology, found.Certificates, Assert.Fail).Write(DateTimeOffset.UtcNow);
+
     // From the last host.
     private static async Task<ImportedCluster?> ImportAsync(TestCluster cluster, bool includeAuthorityKey = false, MemberList? list = null)
     {
         string address = cluster.Topology.Members[^1].Address;
         var known = new EtcdTopology { KubernetesVersion = "", Members = [new(address, address)] };
-        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
-        var importer = new ClusterImporter(known, cluster.Ssh, targets, list ?? new MemberList(Listed(cluster)), 4);
-        ImportedCluster? found = await importer.ObserveAsync(null, cluster.Events, TestContext.Current.CancellationToken);
+        ClusterContext context = ContextOf(cluster, known);
+        await using ClusterHosts hosts = context.Hosts;
+        var importer = new ClusterImporter(context, list ?? new MemberList(Listed(cluster)), isRefresh: false);
+        ImportedCluster? found = await importer.ObserveAsync(TestContext.Current.CancellationToken);
         return found is null || !includeAuthorityKey ? found : found with
         {
             Certificates = found.Certificates with { CaKey = await importer.ReadCaKeyAsync(found, TestContext.Current.CancellationToken) },

@@ -48,10 +48,9 @@ public sealed class ClusterRecognitionTests
         return ClusterRecognition.Identify(stale, ClusterIdentity.Of(stale, new(Authorities["ours"], default)), clusters, named)?.Id;
     }
 
-    private static SurveyedHost Host(EtcdMember via, string[] facts) => new(
-        via, new("host", "", EtcdCommandLine.Read([$"--name={facts[0]}"], [], []), null, null),
-        new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authorities[facts[2]] })
+    private static ObservedHost Host(EtcdMember via, string[] facts) => new(via, "host", "", EtcdCommandLine.Read([$"--name={facts[0]}"], [], []))
     {
+        Certificates = new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authorities[facts[2]] },
         ClusterId = facts[1],
         Records = facts[3].Length == 0 ? [] : [new(facts[1], facts[3], 1)],
     };

@@ -1,10 +1,10 @@
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Transport.Ssh.Config;
-using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Import;
 
@@ -61,9 +61,9 @@ public sealed class ClusterRefresherTests
     private static async Task<EtcdTopology> RefreshAsync(TestCluster cluster, EtcdTopology stale)
     {
         StagedTopology.Write(stale, cluster.StagingPath);
-        var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
-        var importer = new ClusterImporter(stale, cluster.Ssh, targets, new FakeEtcdClient(), 4);
-        var refresher = new ClusterRefresher(stale, cluster.StagingPath, importer, cluster.Ssh, targets, 4, cluster.Events);
-        return (await refresher.ObserveAsync(TestContext.Current.CancellationToken)).Topology;
+        ClusterContext context = ClusterImporterTests.ContextOf(cluster, stale);
+        await using ClusterHosts hosts = context.Hosts;
+        var importer = new ClusterImporter(context, new FakeEtcdClient(), isRefresh: true);
+        return (await importer.ObserveAsync(TestContext.Current.CancellationToken))!.Topology;
     }
 }

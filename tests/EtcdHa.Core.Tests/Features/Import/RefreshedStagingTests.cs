@@ -29,7 +29,7 @@ public sealed class RefreshedStagingTests : IDisposable
         File.WriteAllText(own.KeyPath(renewed, KubeadmCertificates.ServerName), oldKey);
         File.WriteAllText(own.CertificatePath(renewed, KubeadmCertificates.ServerName), oldCertificate);
 
-        new RefreshedStaging(own, Topology, onHosts, Assert.Fail).Write(Make.Now);
+        new ImportedStaging(own, Topology, onHosts, Assert.Fail).Write(Make.Now);
 
         Assert.Equal(onHosts.MemberCertificates[renewed.Name], CertificatesOf(own, Topology).MemberCertificates[renewed.Name]);
         Assert.All(KubeadmCertificates.LeafNames, name => Assert.Equal(
@@ -43,7 +43,7 @@ public sealed class RefreshedStagingTests : IDisposable
         EtcdTopology renamed = Topology with { Members = [.. Topology.Members.Take(2), Topology.Members[2] with { Name = "third" }] };
         await own.Certificates(renamed, renamed.Members[2], Make.Now).EnsureAsync(CertificateReplacement.All, Token);
 
-        new RefreshedStaging(own, renamed, CertificatesOf(own, renamed), Assert.Fail).Write(Make.Now);
+        new ImportedStaging(own, renamed, CertificatesOf(own, renamed), Assert.Fail).Write(Make.Now);
 
         Assert.False(Directory.Exists(_files["own/infra2"]));
         Assert.Equal("third", StagedTopology.Read(own.Path).Members[2].Name);
@@ -59,7 +59,7 @@ public sealed class RefreshedStagingTests : IDisposable
         byte[]? newKey = includesCaKey ? File.ReadAllBytes(colleague.CaKeyPath) : null;
         ImportedCertificates onHosts = CertificatesOf(colleague, Topology) with { CaKey = newKey?.ToArray() };
 
-        new RefreshedStaging(own, Topology, onHosts, _ => { }).Write(Make.Now);
+        new ImportedStaging(own, Topology, onHosts, _ => { }).Write(Make.Now);
 
         Assert.Equal(oldKey, File.ReadAllText(own.CaPath(Assert.Single(own.RetiredCas), ".key")));
         Assert.Equal(onHosts.CaPem, File.ReadAllText(own.CaCertificatePath));

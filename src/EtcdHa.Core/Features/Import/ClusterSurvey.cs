@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Transport.Ssh.Jump;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>
+/// The hosts that an import or a refresh has inspected so far, by address. It queries the etcd on a host with that host's own client
+/// certificate, because the workstation has none that is known to be valid.
+/// </summary>
+/// <param name="context">Its topology supplies the SSH settings.</param>
+/// <param name="inspect">One of the two ways to read an <see cref="ObservedHost"/>.</param>
+internal sealed class ClusterSurvey(
+    ClusterContext context, IEtcdHealthClient etcd, Func<HostSession, EtcdMember, CancellationToken, Task<ObservedHost>> inspect)
+{
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, ObservedHost> _hosts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Exception> _failures = new(StringComparer.Ordinal);
+
+    public ObservedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
+
+    private EtcdTopology Given => context.Topology;
+
+    public ObservedHost? HostAt(string address) => _hosts.GetValueOrDefault(address);
+
+    public Exception? FailureAt(string address) => _failures.GetValueOrDefault(address);
+
+    /// <summary>Inspects the hosts that have not been tried yet. Failures are kept for <see cref="FailureAt"/>.</summary>
+    public Task InspectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
+        [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)],
+        context.Settings.ThrottleLimit,
+        context.Events with { HostFailed = (member, error) => _failures[member.Address] = error },
+        InspectAsync,
+        cancellationToken);
+
+    public async Task<ObservedHost> InspectAsync(EtcdMember via, CancellationToken cancellationToken)
+    {
+        context.Events.Progress(via, "Inspecting");
+        ObservedHost host = await inspect(await context.Hosts.OpenAsync(via, cancellationToken), via, cancellationToken);
+        _hosts[via.Address] = host;
+        return host;
+    }
+
+    public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+        host, (probe, endpoint, access) => probe.ListMembersAsync(Given, endpoint, access, cancellationToken), cancellationToken);
+
+    public Task<UidKey> ReadUidAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+        host, (probe, endpoint, access) => probe.CallAsync(Given, endpoint, UidKey.Read(needsQuorum: false), access, cancellationToken),
+        cancellationToken);
+
+    public Task<EtcdEndpointHealth> CheckAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+        host,
+        async (probe, endpoint, access) => await probe.CheckAsync(Given, endpoint, access, cancellationToken) is var row
+            && row.ClusterId is null ? throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, row.Endpoint, row.Error) : row,
+        cancellationToken);
+
+    /// <summary>Queries the hosts on which etcd runs, and returns the answers of those that respond.</summary>
+    public async Task<IReadOnlyDictionary<EtcdMember, T>> QueryRunningAsync<T>(
+        IEnumerable<ObservedHost> hosts, Func<ObservedHost, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
+    {
+        Dictionary<EtcdMember, Task<T>> queries =
+            hosts.Where(h => h.IsEtcdRunning).ToDictionary(h => h.Via, h => query(h, cancellationToken));
+        Dictionary<EtcdMember, T> answers = [];
+        foreach ((EtcdMember via, Task<T> answer) in queries)
+        {
+            try
+            {
+                answers[via] = await answer;
+            }
+            catch (EtcdHaException e)
+            {
+                context.Events.Verbose($"{via}: {e.Message}");
+            }
+        }
+
+        return answers;
+    }
+
+    // Tries each of the member's URLs through SSH, and then directly, because sshd may forbid forwarding.
+    private async Task<T> QueryAsync<T>(
+        ObservedHost host, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<MemberUrl> urls = host.ClientUrls;
+        HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
+        using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken)
+            ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, host.HostName, host.CertificateFiles[^2].Path);
+        List<EtcdHaException> errors = [];
+        var attempts = urls.Select(url => (url, false)).Concat(urls.Where(url => !url.IsLocal).Select(url => (url, true)));
+        foreach ((MemberUrl url, bool isDirect) in attempts)
+        {
+            EtcdMember endpoint = new(host.Via.Name, url.Host) { SshTarget = host.Via.SshTargetOrDefault(), ClientPort = url.Port };
+            try
+            {
+                var probe = new HealthProbe(etcd, isDirect ? null : context.Ssh.Connector, context.Ssh.Targets);
+                return await query(probe, endpoint, new(credentials, AnswerTime));
+            }
+            catch (EtcdHaException e) when (e is EtcdClusterException or EtcdSshException)
+            {
+                errors.Add(e);
+            }
+        }
+
+        string hint = errors.Any(e => e.Id == EtcdError.SshJumpForwardingRefused || e.GetBaseException() is SshChannelRefusedException)
+            ? $". {HealthProbe.ForwardingHint}" : "";
+        throw new EtcdClusterException(
+            errors.FirstOrDefault(), EtcdError.EtcdMemberListFailed, host.HostName,
+            string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct()) + hint);
+    }
+}

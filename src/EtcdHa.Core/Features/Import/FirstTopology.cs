@@ -1,0 +1,187 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Writes the settings of the hosts as a new topology. <see cref="HostSettings"/> updates an existing one.</summary>
+internal static partial class FirstTopology
+{
+    /// <param name="given">The topology that the operator supplied. Only the settings that the hosts do not show are copied from it.</param>
+    /// <param name="start">The host at which the import started. Its certificates give the key algorithm and the validity periods.</param>
+    /// <param name="kubernetesVersion">Null to derive the version from the manifests.</param>
+    /// <param name="etcdVersion">The version that etcd reports; null if the manifest shows it.</param>
+    /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
+    public static EtcdTopology Of(
+        EtcdTopology given, IReadOnlyList<FoundMember> members, ObservedHost start, string? kubernetesVersion, string? etcdVersion,
+        List<string> warnings)
+    {
+        ObservedHost[] found = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
+        string serviceImage = ServiceImage(found, etcdVersion);
+        ObservedSettings settings = Settings(kubernetesVersion, found, start) with
+        {
+            EtcdVersion = etcdVersion,
+            ManagedBy = found.Select(host => host.ManagedBy).FirstOrDefault(tool => tool != EtcdManager.EtcdHa, EtcdManager.EtcdHa),
+            AbsentMembers = [.. members.Where(m => m.Host is null).Select(m => (m.Entry.Name, m.Entry.PeerUrls[0]))],
+        };
+        ValidatedTopology read = ManifestImport.Read(
+            [.. members.Where(m => m.Host is not null).Select(m => Member(m.Entry, m.Host!, serviceImage))], settings);
+        string config = start.KubeadmConfig ?? "";
+        EtcdTopology topology = read.Topology with
+        {
+            Name = given.Name,
+            Ssh = given.Ssh,
+            ThroughSsh = given.ThroughSsh,
+            CisHardening = given.CisHardening,
+            Kubelet = given.Kubelet.ConfigPath is null && found.Select(host => host.KubeletSetting).Distinct().ToArray() is [{ } shared]
+                ? given.Kubelet with { Settings = shared }
+                : given.Kubelet,
+            ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, config),
+            Members = [.. InConfiguredOrder(read.Topology, config).Select(Complete)],
+        };
+        warnings.AddRange(Assumptions(topology, found, settings));
+        warnings.AddRange(read.Warnings);
+        return topology;
+
+        EtcdMember Complete(EtcdMember member)
+        {
+            FoundMember own = members.First(m => m.Entry.Name == member.Name);
+            EtcdSshTarget target = own.Via.SshTargetOrDefault();
+            return member with
+            {
+                SshTarget = target == new EtcdSshTarget(member.Address, null, null) ? null : target,
+                ExtraArgs = InConfiguredOrder(member.ExtraArgs, own.Host?.KubeadmConfig ?? ""),
+                Kubelet = given.Members.FirstOrDefault(m => m.Name == member.Name)?.Kubelet ?? new(),
+            };
+        }
+    }
+
+    /// <summary>Returns what the operator must know before using the topology.</summary>
+    public static IEnumerable<string> WarningsAbout(EtcdTopology topology, ObservedHost[] found)
+    {
+        foreach (ObservedHost host in found.Where(host => host.ForcesNewCluster))
+        {
+            yield return $"DANGER: the manifest of {host.Name} has --force-new-cluster, so this member will remove all other members "
+                + "at its next start. Do not restart its host. Run Get-EtcdCluster for the next steps.";
+        }
+
+        if (Array.Find(found, host => host.ManagedBy != EtcdManager.EtcdHa) is { } other)
+        {
+            yield return $"The cluster is imported read-only, because {ReadOnlyRule.ManagerOf(topology)} manages etcd on {other.HostName} "
+                + $"({other.Evidence}). You can check the status and the certificates, take backups, compare the data "
+                + "and defragment online.";
+        }
+
+        if (topology.Unmanaged != EtcdUnmanagedFiles.None)
+        {
+            yield return $"The topology has 'unmanaged: [{topology.Unmanaged}]', because these files on the hosts differ from EtcdHa's. "
+                + "They are left as they are. To let EtcdHa manage them, remove the field.";
+        }
+
+        if (found.Any(host => Pem.Certificates(host.Ca ?? "").Count > 1))
+        {
+            yield return "The members trust more than one CA, as they do during a CA rotation. An interrupted rotation can be "
+                + "resumed only with the staging folder that it was started with. Run Get-EtcdCluster for the next steps.";
+        }
+    }
+
+    // A service has no image. During its migration, the new members already have the image that the topology must keep.
+    private static string ServiceImage(ObservedHost[] found, string? etcdVersion)
+        => found.Select(host => ManifestDifference.ImageOf(host.Manifest)).FirstOrDefault(image => image is not null)
+            ?? EtcdImage.For(new()
+            {
+                Members = [],
+                KubernetesVersion = KubernetesReleases.NewestVersion,
+                ImageTag = etcdVersion is null ? null : $"{etcdVersion}-0",
+            });
+
+    private static IEnumerable<string> Assumptions(EtcdTopology topology, ObservedHost[] found, ObservedSettings settings)
+    {
+        string version = topology.KubernetesVersion;
+        if (settings.KubernetesVersion is null && version != settings.ConfiguredVersion && version != settings.KubeletVersion)
+        {
+            yield return $"The Kubernetes version {version} is a guess that is based on the etcd version and flags. If it is wrong, import "
+                + "the cluster again with -KubernetesVersion.";
+        }
+
+        foreach (IGrouping<string, ObservedHost> same in found.Where(host => host.Service is not null)
+            .GroupBy(host => string.Join(", ", host.Service!.For(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
+        {
+            yield return $"These etcd settings of {string.Join(", ", same.Select(host => host.Name))} were not imported, because they "
+                + $"may not work in a static pod on another host: {same.Key}. If the new members of a migration need them, add them to "
+                + "extraArgs in the topology.";
+        }
+    }
+
+    // Sorts the members in the order in which kubeadmcfg.yaml lists them. The member lists in the etcd manifests are not used, because they
+    // are not updated when members are added or removed.
+    private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
+    {
+        return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
+
+        int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
+    }
+
+    // Sorts etcd's extra arguments into the order in which kubeadmcfg.yaml lists them. The order cannot be taken from the etcd manifest,
+    // because many kubeadm releases sort the flags when they write the manifest.
+    private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
+    {
+        return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
+
+        // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
+        Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
+    }
+
+    private static ObservedMember Member(EtcdClusterMember entry, ObservedHost host, string serviceImage) => new(
+        $"{host.HostName}:{(host.Manifest.Length > 0 ? MemberSteps.ManifestPath : "etcd")}", entry.Name, entry.PeerUrls,
+        entry.ClientUrls, host.ManifestOrEquivalent(serviceImage))
+    {
+        Settings = host.Settings,
+        ServerCertSans = host.SansOf(KubeadmCertificates.ServerName),
+        PeerCertSans = host.SansOf(KubeadmCertificates.PeerName),
+    };
+
+    private static ObservedSettings Settings(string? kubernetesVersion, ObservedHost[] hosts, ObservedHost start)
+    {
+        // Take kubeadmcfg.yaml from any host on which it was found. The first member's host alone is not enough, because the kubeadm HA
+        // etcd guide puts that host's file in a different directory than on the other hosts.
+        string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
+        CertificateDocument? server = start.Certificate(KubeadmCertificates.ServerName);
+        TimeSpan? ofCa = ValidityOf(start.Certificate(KubeadmCertificates.CaName));
+        return new()
+        {
+            KubernetesVersion = kubernetesVersion,
+            ConfiguredVersion = Found(ConfiguredVersion()),
+            KubeadmApiVersion = Found(ApiVersion()),
+            KubeletVersion = hosts[0].KubeletVersion,
+            KeyAlgorithm = server?.KeyAlgorithm,
+            CertificateValidity = ValidityOf(server) is { } leaf && leaf > ofCa ? ofCa : ValidityOf(server),
+            CaCertificateValidity = ofCa,
+        };
+
+        string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
+    }
+
+    // Infers from a certificate's dates which validity period was configured in kubeadm. kubeadm 1.28 and later backdate certificates by
+    // five minutes, so those five minutes are not counted. Returns null if the certificate's lifetime is not a whole number of hours. Such
+    // a certificate was cut short to expire together with its CA, so the configured period cannot be inferred.
+    private static TimeSpan? ValidityOf(CertificateDocument? certificate)
+    {
+        TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
+        return new[] { lifetime, lifetime - TimeSpan.FromMinutes(5) }
+            .Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
+            .Cast<TimeSpan?>().FirstOrDefault();
+    }
+
+    [GeneratedRegex(@"(?m)^kubernetesVersion: *[""']?(v[0-9.]+)[""']?\s*$", RegexOptions.CultureInvariant)]
+    private static partial Regex ConfiguredVersion();
+
+    [GeneratedRegex(@"(?m)^apiVersion: *[""']?kubeadm\.k8s\.io/(v[0-9a-z]+)", RegexOptions.CultureInvariant)]
+    private static partial Regex ApiVersion();
+}
