@@ -5,7 +5,6 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -13,8 +12,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Lists the certificates of a cluster, when they expire, and any problems with them.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each copy of each certificate, sorted by expiration date. It checks the certificates in the staging
-/// folder, the certificates on the etcd hosts, and the certificates that the API servers use to connect to etcd. On an etcd host, the
+/// <para>The cmdlet returns one row for each copy of each certificate. The rows of a cluster are sorted by expiration date. It checks the
+/// certificates in the staging folder and on the etcd hosts, and those that the API servers use to connect to etcd. On an etcd host, the
 /// cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default
 /// paths.</para>
 /// <para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot
@@ -51,7 +50,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdCertificateStatus), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class GetEtcdCertificateCommand : SshCommand
+public sealed class GetEtcdCertificateCommand : ClusterCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -77,11 +76,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     [Parameter, Duration(1, 3600)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum number of hosts to process in parallel.</summary>
-    [Parameter, ValidateRange(1, 1024)]
-    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
-
-    private protected override string? Effect => null;
+    private protected override string Activity => "Checking certificates";
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would be reported as a staging folder that has
     // no certificates.
@@ -89,15 +85,13 @@ public sealed class GetEtcdCertificateCommand : SshCommand
 
     private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 
-    private protected override async Task ProcessAsync(
-        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ISshConnector connector = Connector(pipeline);
+        IPipeline pipeline = cluster.Pipeline;
         var review = new CertificateReview(DateTimeOffset.UtcNow, Within ?? CertificateReview.ExpiryWarningPeriod);
         ConcurrentBag<EtcdCertificateStatus> found = [];
-        Place[] places =
-            [.. members.GroupBy(w => (w.Topology, w.StagingPath)).SelectMany(cluster => Places([.. cluster], review, found.Add))];
-        if (members.Any(w => w.Topology.ControlPlaneHosts().Count == 0))
+        Place[] places = Places(cluster, review, found.Add);
+        if (cluster.Topology.ControlPlaneHosts().Count == 0)
         {
             pipeline.WriteWarning(ControlPlaneRules.NotListed);
         }
@@ -105,7 +99,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         int seen = 0;
         await HostFanOut.RunAsync(
             pipeline,
-            "Checking certificates",
+            Activity,
             places,
             place => place.Name,
             ThrottleLimit,
@@ -115,7 +109,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 limit.CancelAfter(Timeout);
                 try
                 {
-                    await place.ObserveAsync(new CertificateInspector(connector, review, output.Log, limit.Token));
+                    await place.ObserveAsync(new CertificateInspector(cluster.Connector, review, output.Log, limit.Token));
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
@@ -136,13 +130,14 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 .ThenBy(row => row.Path, StringComparer.Ordinal),
         ];
         pipeline.WriteObjects(Quiet ? [] : rows);
-        WriteFinalResult(pipeline, rows.Length == 0 && seen == places.Length);
+        cluster.HasPassed = rows.Length == 0 && seen == places.Length;
     }
 
     // Returns the locations of a cluster's certificates: the staging folder, the members, and the control plane hosts.
-    private IEnumerable<Place> Places(MemberWork[] members, CertificateReview review, Action<EtcdCertificateStatus> found)
+    private Place[] Places(ClusterWork cluster, CertificateReview review, Action<EtcdCertificateStatus> found)
     {
-        (EtcdTopology topology, string staging) = (members[0].Topology, members[0].StagingPath);
+        EtcdTopology topology = cluster.Topology;
+        string staging = cluster.StagingPath;
         var row = new EtcdCertificateStatus
         {
             Topology = topology,
@@ -155,10 +150,10 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         [
             new(staging, _ =>
             {
-                StagingContent.Certificates(row, members.Select(w => w.Member), review).ToList().ForEach(found);
+                StagingContent.Certificates(row, cluster.Members, review).ToList().ForEach(found);
                 return Task.CompletedTask;
             }),
-            .. members.Select(w => w.Member).Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(
+            .. cluster.Members.Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(
                 row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
             .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.InspectApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),

@@ -1,5 +1,8 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
 
@@ -14,7 +17,7 @@ public abstract class ClusterCommand : SshCommand
 
     /// <summary>The maximum number of hosts of each cluster to process in parallel.</summary>
     [Parameter, ValidateRange(1, 1024)]
-    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+    public virtual int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>
     /// The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See
@@ -32,9 +35,8 @@ public abstract class ClusterCommand : SshCommand
 
     private protected abstract string Activity { get; }
 
-    // The base class uses this text to ask for confirmation once per member. Return null to disable those prompts, because a cmdlet that
-    // works on whole clusters asks once per cluster instead.
-    private protected sealed override string? Effect => null;
+    // A cmdlet that works on whole clusters asks once per cluster, not once per member.
+    private protected override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;
 
@@ -59,7 +61,7 @@ public abstract class ClusterCommand : SshCommand
             .. from work in members
                group work.Member by (work.Topology, work.StagingPath) into chosen
                let topology = chosen.Key.Topology
-               select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains)], chosen.Key.StagingPath),
+               select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains).Union(chosen)], chosen.Key.StagingPath),
         ];
         var fleet = new Fleet(pipeline, Activity, _options!, Connections, Targets);
         int incomplete = await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken);
@@ -74,6 +76,48 @@ public abstract class ClusterCommand : SshCommand
         await GuardAsync(work, cancellationToken);
         await work.FinishAsync(RunAsync(work, cancellationToken), cancellationToken);
         Interlocked.Add(ref _notPassed, work.HasPassed ? 0 : 1);
+    }
+
+    /// <summary>
+    /// Opens a session to the host of each selected member in parallel. A host that fails gets a non-terminating error, and the cluster
+    /// has then not passed.
+    /// </summary>
+    private protected async Task ForEachHostAsync(
+        ClusterWork cluster, Func<EtcdMember, HostSession, HostOutput, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        int succeeded = 0;
+        await HostFanOut.RunAsync(
+            cluster.Pipeline,
+            Activity,
+            cluster.Members,
+            member => member.Name,
+            ThrottleLimit,
+            async (member, output, token) =>
+            {
+                ResolvedSshTarget target = Targets.Resolve(member, cluster.Topology);
+                foreach (string text in target.Notices.Append(ConnectionMessage(target)))
+                {
+                    output.Log.Verbose($"{member}: {text}");
+                }
+
+                cluster.Hosts.ThrowIfUnusable(member);
+                HostRun? run = IsDryRun ? null : new HostRun(ThisRun.On(cluster.Topology), output.Log);
+                await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, run, token, output.Log);
+                try
+                {
+                    await work(member, session, output, token);
+                }
+                catch
+                {
+                    run?.HasFailed = true;
+                    throw;
+                }
+
+                await session.CleanUpInterruptedRunAsync(token);
+                Interlocked.Increment(ref succeeded);
+            },
+            cancellationToken);
+        cluster.HasPassed &= succeeded == cluster.Members.Count;
     }
 
     /// <summary>Processes one cluster. Runs on the thread pool, for several clusters at the same time.</summary>

@@ -30,39 +30,34 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdRunJournal")]
 [OutputType(typeof(EtcdRunJournal))]
-public sealed class GetEtcdRunJournalCommand : HostCommand
+public sealed class GetEtcdRunJournalCommand : ClusterCommand
 {
     private static readonly EtcdRunState[] ByUrgency = [EtcdRunState.Running, EtcdRunState.Interrupted, EtcdRunState.Failed];
-
-    private readonly ConcurrentDictionary<string, bool> _folders = [];
-    private readonly ConcurrentQueue<EtcdRunJournal> _entries = [];
 
     /// <summary>The number of runs (executions of a command) to return for each cluster, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "all")]
     public int Newest { get; set; } = int.MaxValue;
 
     private protected override string Activity => "Reading the journals";
-    private protected override string? Effect => null;
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Prepare(MemberWork work)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        foreach (EtcdRunJournal entry in _folders.TryAdd(work.StagingPath, true) ? WorkstationJournal.Read(work.StagingPath) : [])
-        {
-            _entries.Enqueue(entry with { Topology = work.Topology });
-        }
+        ConcurrentQueue<EtcdRunJournal> entries =
+            new(WorkstationJournal.Read(cluster.StagingPath).Select(entry => entry with { Topology = cluster.Topology }));
+        await ForEachHostAsync(
+            cluster,
+            async (member, session, _, token) =>
+            {
+                foreach (EtcdRunJournal entry in await HostRuns.ReadAsync(session, token))
+                {
+                    entries.Enqueue(entry with { Topology = cluster.Topology, Member = member, StagingPath = cluster.StagingPath });
+                }
+            },
+            cancellationToken);
+        cluster.Pipeline.WriteObjects(
+            entries.GroupBy(entry => entry.RunId).Select(Combine).OrderByDescending(run => run.StartedAt).Take(Newest));
     }
-
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
-    {
-        foreach (EtcdRunJournal entry in await HostRuns.ReadAsync(session, cancellationToken))
-        {
-            _entries.Enqueue(entry with { Topology = work.Topology, Member = work.Member, StagingPath = work.StagingPath });
-        }
-    }
-
-    private protected override IEnumerable<object> CombinedResults() => _entries.GroupBy(entry => entry.Topology).SelectMany(
-        cluster => cluster.GroupBy(entry => entry.RunId).Select(Combine).OrderByDescending(run => run.StartedAt).Take(Newest));
 
     private static EtcdRunJournal Combine(IEnumerable<EtcdRunJournal> run)
     {

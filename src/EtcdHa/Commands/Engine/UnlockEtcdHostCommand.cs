@@ -1,4 +1,3 @@
-using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
@@ -22,7 +21,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Unlock, "EtcdHost", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdRunJournal))]
-public sealed class UnlockEtcdHostCommand : HostCommand
+public sealed class UnlockEtcdHostCommand : ClusterCommand
 {
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
@@ -37,6 +36,9 @@ public sealed class UnlockEtcdHostCommand : HostCommand
     public EtcdMember[]? NewMember { get; set; }
 
     private protected override string Activity => "Breaking locks";
+    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override string TargetOf(MemberWork work) => $"{work.Member.Name} ({Targets.Resolve(work.Member, work.Topology)})";
 
     private protected override IEnumerable<EtcdMember> UnlistedMembers(EtcdTopology topology)
         => (NewMember ?? []).Select(TopologyRules.ValidateMemberOnHost)
@@ -46,12 +48,19 @@ public sealed class UnlockEtcdHostCommand : HostCommand
         => new(ClusterOperation.Auxiliary, members) { WorksOnReadOnlyCluster = true };
     private protected override string Effect => "Break the lock that another EtcdHa command holds on the host";
 
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (await HostRuns.BreakLockAsync(session, cancellationToken) is { } run)
-        {
-            output.Write(run with { Topology = work.Topology, Member = work.Member, StagingPath = work.StagingPath });
-        }
+        // The cluster guard may have locked a host to clean up after a restore.
+        await Task.WhenAll(cluster.Topology.Members.Select(cluster.Hosts.ReleaseLockAsync));
+        await ForEachHostAsync(
+            cluster,
+            async (member, session, output, token) =>
+            {
+                if (await HostRuns.BreakLockAsync(session, token) is { } run)
+                {
+                    output.Write(run with { Topology = cluster.Topology, Member = member, StagingPath = cluster.StagingPath });
+                }
+            },
+            cancellationToken);
     }
 }

@@ -1,4 +1,3 @@
-using EtcdHa.Async;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
@@ -31,12 +30,10 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdFileCheck), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class TestEtcdMemberFilesCommand : HostCommand
+public sealed class TestEtcdMemberFilesCommand : ClusterCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
-
-    private int _wrong;
 
     /// <summary>
     /// Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its
@@ -46,7 +43,7 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Checking member files";
-    private protected override string? Effect => null;
+    private protected override StagingUse Staging => StagingUse.IfPresent;
     private protected override bool IsGuideStep => true;
     private protected override bool RefusesEdits => true;
 
@@ -54,20 +51,25 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
     // the hosts' files with the staging folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
-    private protected override async Task RunAsync(
-        MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken)
-    {
-        IReadOnlyList<CheckedFile> files = await session.QueryAsync(
-            MemberFilesChecker.Query(work.Target(session), ExpectedFilesOf(work), DateTimeOffset.UtcNow), cancellationToken);
-        EtcdFileCheck[] rows = [.. files.Select(f => f.Row)];
-        Interlocked.Add(ref _wrong, rows.Count(r => !r.Passed));
-        if (!Quiet)
+    private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken) => ForEachHostAsync(
+        cluster,
+        async (member, session, output, token) =>
         {
-            output.WriteAll(rows);
-        }
-    }
+            var target = new MemberTarget(cluster.Topology, member, session.HostName, cluster.StagingPath);
+            ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Topology, member);
+            IReadOnlyList<CheckedFile> files =
+                await session.QueryAsync(MemberFilesChecker.Query(target, expected, DateTimeOffset.UtcNow), token);
+            if (files.Any(file => !file.Row.Passed))
+            {
+                cluster.HasPassed = false;
+            }
 
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded && _wrong == 0 : null;
+            if (!Quiet)
+            {
+                output.WriteAll(files.Select(file => file.Row));
+            }
+        },
+        cancellationToken);
 
-    private static ExpectedFiles ExpectedFilesOf(MemberWork work) => StagedMember.Expect(work.StagingPath, work.Topology, work.Member);
+    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

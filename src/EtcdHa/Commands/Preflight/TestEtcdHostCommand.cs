@@ -1,9 +1,8 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
@@ -28,7 +27,7 @@ namespace EtcdHa.Commands;
 /// seconds.</para>
 /// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
 /// folder. The cmdlet does not pull images, install software or change any configuration.</para>
-/// <para>All hosts of one cluster are checked at the same time, even if the number of hosts exceeds -ThrottleLimit.</para>
+/// <para>All hosts of one cluster are checked at the same time.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -51,7 +50,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdHost", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdHostCheck), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class TestEtcdHostCommand : SshCommand
+public sealed class TestEtcdHostCommand : ClusterCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -74,12 +73,8 @@ public sealed class TestEtcdHostCommand : SshCommand
     [Parameter]
     public SwitchParameter SkipDiskLatency { get; set; }
 
-    /// <summary>
-    /// The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number
-    /// exceeds this limit.
-    /// </summary>
-    [Parameter, ValidateRange(1, 1024)]
-    public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
+    /// <summary>Hides the inherited -ThrottleLimit parameter, because the hosts of a cluster test their connections to each other.</summary>
+    public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</summary>
     [Parameter(ParameterSetName = Rows)]
@@ -89,72 +84,38 @@ public sealed class TestEtcdHostCommand : SshCommand
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    private protected override string? Effect => null;
+    private protected override string Activity => "Inspecting hosts";
+    private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
     private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 
-    private protected override async Task ProcessAsync(
-        IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        MemberWork[][] clusters =
-        [
-            .. members.GroupBy(w => (w.Topology, w.StagingPath))
-                .Select(g => g.OrderBy(w => w.Topology.Members.ToList().IndexOf(w.Member)).ToArray()),
-        ];
-        var options = new PreflightOptions(Generator, StaleData, SkipDiskLatency);
-        ISshConnector connector = Connector(pipeline);
-        int passed = 0;
-        await HostFanOut.RunAsync(
-            pipeline,
-            "Inspecting hosts",
-            clusters,
-            cluster => string.Join(',', cluster.Select(w => w.Member.Name)),
-            Math.Max(1, ThrottleLimit / clusters.Max(c => c.Length)),
-            async (cluster, output, token) =>
-            {
-                IReadOnlyList<EtcdHostCheck> rows = await RunAsync(
-                    cluster, connector, options, output, token);
-                if (!Quiet)
-                {
-                    output.WriteAll(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
-                }
-
-                if (rows.All(r => r.Severity != EtcdCheckSeverity.Error))
-                {
-                    Interlocked.Increment(ref passed);
-                }
-            },
-            cancellationToken,
-            "clusters");
-        WriteFinalResult(pipeline, passed == clusters.Length);
-    }
-
-    private async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
-        MemberWork[] cluster,
-        ISshConnector connector,
-        PreflightOptions options,
-        HostOutput output,
-        CancellationToken cancellationToken)
-    {
-        EtcdTopology topology = cluster[0].Topology;
-        await using var connections = new ClusterHosts(connector, member => Targets.Resolve(member, topology));
-        output.Progress.Report("connecting");
-        PreflightHost[] hosts = await Task.WhenAll(cluster.Select(work => PreflightHost.OpenAsync(
-            work.Member,
-            StagedMember.Expect(work.StagingPath, topology, work.Member),
-            connections.NameOf,
+        EtcdTopology topology = cluster.Topology;
+        RunEvents events = cluster.Events;
+        PreflightHost[] hosts = await Task.WhenAll(cluster.Members.Select(selected => PreflightHost.OpenAsync(
+            selected,
+            StagedMember.Expect(cluster.StagingPath, topology, selected),
+            cluster.Hosts.NameOf,
             member =>
             {
                 ResolvedSshTarget target = Targets.Resolve(member, topology);
                 foreach (string text in target.Notices.Append(ConnectionMessage(target)))
                 {
-                    output.Log.Verbose($"{member}: {text}");
+                    events.Verbose($"{member}: {text}");
                 }
 
-                return connections.OpenAsync(member, cancellationToken);
+                return cluster.Hosts.OpenAsync(member, cancellationToken);
             })));
-        return await HostPreflight.RunAsync(topology, hosts, options, TimeProvider.System, output.Progress.Report, cancellationToken);
+        IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
+            topology, hosts, new(Generator, StaleData, SkipDiskLatency), TimeProvider.System, text => events.Progress(null, text),
+            cancellationToken);
+        cluster.HasPassed = rows.All(row => row.Severity != EtcdCheckSeverity.Error);
+        if (!Quiet)
+        {
+            cluster.Pipeline.WriteObjects(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
+        }
     }
 }
