@@ -1,8 +1,10 @@
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
@@ -18,7 +20,7 @@ internal static class MemberRestart
 
     /// <summary>Stops a member and starts it again with its current manifest.</summary>
     /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>DefragmentationToolNotFound</c>;
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>EtcdToolUnavailable</c>;
     /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
     public static async Task<EtcdMemberRestart> RunAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
@@ -31,15 +33,23 @@ internal static class MemberRestart
                 : new EtcdHostException(EtcdError.MemberStopped, session.HostName, member) { Subject = member };
         }
 
+        // The tool must have the member's etcd version, which may differ from the topology's.
+        EtcdTools? tools = null;
+        if (isDefragmented && before.Own.Count > 0)
+        {
+            string image = ManifestDifference.ImageOf(before.Manifest) ?? EtcdImage.For(topology);
+            tools = await EtcdTools.FindAsync(session, member, image, "defrag", cancellationToken);
+        }
+
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         string stop = MoveAsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, StopTimeout, isForGood: false);
         (string script, TimeSpan longer) = (stop + "back\n", TimeSpan.Zero);
-        if (isDefragmented && before.Own is [{ } etcd, ..])
+        if (tools is not null)
         {
             longer = OfflineDefragmentation.Time;
-            script = OfflineDefragmentation.Prepare(etcd.Id) + stop + OfflineDefragmentation.Run(topology.DataDirectory) + "back\n";
+            script = stop + OfflineDefragmentation.Run(tools, topology.DataDirectory) + "back\n";
         }
 
         await RunStopScriptAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
@@ -67,7 +77,7 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
-        string? runner = ImagePuller.RunnerOf(facts, image, topology.DataDirectory);
+        string? runner = EtcdTools.Of(facts, image)?.Functions(topology.DataDirectory);
         if (runner is null)
         {
             return null;
@@ -116,19 +126,13 @@ internal static class MemberRestart
     /// </summary>
     /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the
-    /// static pod folder. <c>DefragmentationToolNotFound</c>: the host has no tool to defragment the database. <c>EtcdV2StoreInUse</c>: the
-    /// script found etcd v2 data.</exception>
+    /// static pod folder. <c>EtcdV2StoreInUse</c>: the script found etcd v2 data.</exception>
     public static async Task<RemoteOutput> RunStopScriptAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)
     {
         RemoteOutput answer = await session.ChangeAsync(
             what, MoveAsideScript.Functions + stop, StopTimeout + TimeSpan.FromSeconds(30) + longer, cancellationToken);
-        if (answer.ExitCode == OfflineDefragmentation.NoTool)
-        {
-            throw new EtcdHostException(EtcdError.DefragmentationToolNotFound, session.HostName) { Subject = member };
-        }
-
         if (answer.ExitCode == V2StoreCheck.HasContent)
         {
             throw new EtcdHostException(EtcdError.EtcdV2StoreInUse, session.HostName) { Subject = member };

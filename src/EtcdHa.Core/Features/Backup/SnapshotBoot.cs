@@ -2,8 +2,11 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -14,14 +17,13 @@ internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Ke
 
 /// <summary>
 /// Tests a snapshot on a member's host. The test starts a temporary etcd from the snapshot, reads and writes an etcd key, and stops the
-/// temporary etcd. The member that runs on the host is not affected. The temporary etcd uses renamed copies of the member's binaries, and
-/// runs at the lowest CPU and I/O priority. It serves clients on a Unix socket that only root can access, and listens for peers on a free
-/// port of 127.0.0.1.
+/// temporary etcd. The member that runs on the host is not affected. The temporary etcd runs in a container of the member's image,
+/// without a network. It serves clients on a Unix socket that only root can access.
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
     // The free disk space that a host needs to test a snapshot with a temporary etcd, in addition to the space for the snapshot's data. The
-    // etcd binaries and etcd's log use 200 MB of this reserve. The rest stays free for other processes.
+    // write-ahead log uses 128 MB of this reserve. The rest stays free for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -34,15 +36,18 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     /// <param name="hasChecksum">Whether the snapshot file ends with the checksum that etcd's restore command expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>: the host has too little free disk space. <c>SnapshotBootFailed</c>: the
-    /// temporary etcd did not start, or the host has no running etcd whose binaries the test could copy.</exception>
+    /// temporary etcd did not start, or the host has no running member. <c>EtcdToolUnavailable</c>.</exception>
     public async Task<BootedSnapshot> RunAsync(
         FileStream file, string sha256, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
-        // The snapshot test copies the etcd binary from a running process and runs the copy as root. Use only the process that has the
-        // member's database open, because any user could start a process with etcd's command line or port.
-        EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
+        HostEtcd etcd = await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
+
+        // The running process shows where the image has etcd. Use only the process that has the member's database open, because any user
+        // could start a process with etcd's command line or port.
+        EtcdProcess own = etcd.All.FirstOrDefault(p => p.HoldsData)
             ?? throw NotBooted("the snapshot test uses the binaries of the member's etcd process, but etcd is not running on the host");
+        string image = ManifestDifference.ImageOf(etcd.Manifest ?? "") ?? EtcdImage.For(topology);
+        EtcdTools tools = await EtcdTools.FindAsync(session, member, image, "snapshot restore", cancellationToken);
         try
         {
             RemoteOutput begun = await session.RunAsync(
@@ -50,7 +55,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
             begun.ThrowIfNotWritten();
             await RemoteFile.UploadAsync(session, file, sha256, $"{_folder}/snapshot.db", progress, cancellationToken);
             RemoteOutput answer = await session.RunAsync(
-                "start a test etcd from the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
+                "start a test etcd from the snapshot", BootScript(tools, hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
         }
         finally
@@ -61,10 +66,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // Returns the script that creates a temporary directory for a snapshot test, and copies the binaries of the running etcd process into
-    // it. The script runs before the slow snapshot upload, because etcd's process ID could belong to another program after the upload. If
-    // the workstation disconnects, the host deletes the directory after 15 minutes without a write. If the host reboots first, a later run
-    // of this script deletes the directory.
+    // Returns the script that creates a temporary directory for a snapshot test, with a link to the member's etcd program. The link gives
+    // the temporary etcd another process name, so that no command mistakes it for a member. The script runs before the slow upload, after
+    // which the process ID could belong to another program. If the workstation disconnects, the host deletes the directory after 15 minutes
+    // without a write. If the host reboots first, a later run of this script deletes the directory.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}
@@ -81,21 +86,17 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         mkdir -- "$folder"
         setsid sh -c 'while [ -n "$(find "$0" -mmin -15 -print -quit 2>/dev/null)" ]; do sleep 10; done; rm -rf -- "$0"' "$folder" \
             </dev/null >/dev/null 2>&1 3<&- &
-        cd -- "$folder" || exit
-        programs=$(readlink -- /proc/{{processId}}/exe)
-        programs=/proc/{{processId}}/root${programs%/*}
-        cp -- "$programs/etcd" server
-        cp -- "$programs/etcdctl" client
-        cp -- "$programs/etcdutl" tool 2>/dev/null || cp -- client tool
+        ln -s -- "$(readlink -- /proc/{{processId}}/exe)" "$folder/server"
 
         """).ReplaceLineEndings("\n");
 
     // Returns the script that starts a temporary etcd from the snapshot. The script shortens the election timeout, because a single member
     // has no peers to wait for. The script waits for etcd's socket to exist before it connects, because a failed connection is retried only
     // after a full second. The script avoids "etcdctl endpoint health", because that command fails if the snapshot contains an alarm.
-    private string BootScript(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string BootScript(EtcdTools tools, bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
-        pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
+        {{tools.Functions(_folder)}}
+        pid= tool={{tools.Program}} timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
         {{PosixShell.AtExit($"[ -z \"$pid\" ] || kill \"$pid\" 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
         {{ShellScript.Load("boot-snapshot.sh")}}
         """).ReplaceLineEndings("\n");

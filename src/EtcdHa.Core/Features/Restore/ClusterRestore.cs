@@ -14,6 +14,7 @@ using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
@@ -27,7 +28,7 @@ namespace EtcdHa.Core.Features.Restore;
 internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
 {
     private readonly long _start = context.Clock.GetTimestamp();
-    private readonly ConcurrentDictionary<string, RestoreTool> _tools = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, EtcdTools> _tools = new(StringComparer.Ordinal);
 
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
@@ -119,7 +120,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         await ForEachAsync(state, state.Pending, async (session, target, _, token) =>
         {
-            RestoreTool tool = await RestoreTool.FindAsync(session, target, context.Log, token);
+            await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, token);
+            EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, EtcdImage.For(target.Topology), "snapshot restore", token);
             _tools[target.Member.Name] = tool.CanBumpRevision || request.MayKeepRevision
                 ? tool
                 : throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
@@ -231,7 +233,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             }
 
             context.Events.Progress(target.Member, "Building the new data directory");
-            RestoreTool tool = _tools[target.Member.Name];
+            EtcdTools tool = _tools[target.Member.Name];
             long raiseBy = tool.CanBumpRevision ? revisions.BumpFor(content.Revision ?? 0) : 0;
             await restorer.BuildAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
         }, cancellationToken);

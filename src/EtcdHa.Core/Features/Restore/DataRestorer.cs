@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
@@ -89,11 +90,11 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// <param name="raiseBy">The amount to add to the etcd revision, so that watching clients never see the revision decrease. 0 leaves the
     /// revision unchanged.</param>
     /// <param name="hasChecksum">Whether the snapshot file ends with a checksum. False if the file is a member's own database.</param>
-    public Task BuildAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
+    public Task BuildAsync(EtcdTools tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
     {
         string[] words =
         [
-            tool.Program, "snapshot", "restore", "/restore/snapshot.db", "--data-dir=/restore/making", "--name=" + target.Member.Name,
+            tool.Program, "snapshot", "restore", "/work/snapshot.db", "--data-dir=/work/making", "--name=" + target.Member.Name,
             "--initial-cluster=" + Topology.InitialCluster(), "--initial-cluster-token=" + Topology.InitialClusterToken,
             "--initial-advertise-peer-urls=" + target.Member.PeerUrl(Topology),
             .. raiseBy > 0
@@ -103,7 +104,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         return ChangeAsync(
             "restore the snapshot",
             $$"""
-            {{tool.Functions}}rm -rf -- "$folder/making"
+            {{tool.Functions(RestoreRecord.Folder(Topology))}}rm -rf -- "$folder/making"
             run {{PosixShell.Join(words)}} >&2
             find "$folder/making" -exec sync -- {} +
             mv -T -- "$folder/making" "$folder/data"

@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
 
@@ -44,7 +45,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
 
     /// <summary>Checks the survivor's data, the etcd version, the quota, the restore tool and the disk space.</summary>
     /// <exception cref="EtcdHaException"><c>SnapshotVersionTooNew</c>, <c>RestoreQuotaExceeded</c>, <c>RevisionBumpUnsupported</c>,
-    /// <c>RestoreToolUnavailable</c>, <c>RestoreDiskTooSmall</c>, <c>SurvivorDataMissing</c>.</exception>
+    /// <c>EtcdToolUnavailable</c>, <c>RestoreDiskTooSmall</c>, <c>SurvivorDataMissing</c>.</exception>
     public void RequireRestorable(RestoreState state)
     {
         if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
@@ -70,7 +71,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
                 throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, member, state.DatabaseSize, quota) { Subject = member };
             }
 
-            RestoreTool.Require(host.Kubelet!, state.Desired, member, name, request.MayKeepRevision);
+            RequireTool(host.Kubelet!, image, member, name, request.MayKeepRevision);
 
             // The survivor's snapshot is a hard link to its database.
             long needed = ((member == state.Source.Survivor ? 1 : 2) * state.DatabaseSize) + LogBytes;
@@ -103,6 +104,18 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
         {
             return null;
+        }
+    }
+
+    // Checks what is known about the restore tool without running it.
+    private static void RequireTool(KubeletFacts facts, string image, EtcdMember member, string hostName, bool mayKeepRevision)
+    {
+        EtcdTools.Require(facts, image, hostName, member);
+        if (!mayKeepRevision && EtcdImage.VersionIn(image) is { Major: 3 } version
+            && version is { Minor: < 4 } or { Minor: 4, Build: < 27 } or { Minor: 5, Build: < 10 })
+        {
+            string tool = version.Minor < 5 ? "etcdctl" : "etcdutl";
+            throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, hostName, tool) { Subject = member };
         }
     }
 }

@@ -23,7 +23,7 @@ internal static class V2StoreCheck
 
     /// <summary>Returns a script that fails if the etcd image has no etcdutl with the <c>check v2store</c> command.</summary>
     /// <param name="runner">The shell code that runs a program from the etcd image with the data directory mounted, from
-    /// <see cref="ImagePuller.RunnerOf"/>.</param>
+    /// <see cref="EtcdTools.Functions"/>.</param>
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
@@ -31,12 +31,12 @@ internal static class V2StoreCheck
     /// the member's new manifest. If etcdutl fails without reporting v2 keys, the script prints <c>check-failed|</c> followed by etcdutl's
     /// error. Run the script after the member has been stopped with <see cref="MoveAsideScript.Stop"/>.
     /// </summary>
-    /// <param name="data">The data directory, which is mounted at <c>/restore</c> in the etcdutl container.</param>
+    /// <param name="data">The data directory, which is mounted at <c>/work</c> in the etcdutl container.</param>
     /// <param name="log">The member's write-ahead log directory. This path must be correct: if etcdutl finds no log there, it wrongly
     /// reports that there are no v2 keys.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
-        if ! tool_output=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then
+        if ! tool_output=$({{Program}} --data-dir /work{{Option(data.TrimEnd('/'), log)}} 2>&1); then
             case $tool_output in
                 *'custom content'* | *'custom v2 content'*) exit {{HasContent}} ;;
                 *) printf 'check-failed|%s\n' "$(printf %s "$tool_output" | tr '\n|' '  ')" ;;
@@ -50,5 +50,5 @@ internal static class V2StoreCheck
 
     private static string Option(string data, string log)
         => log == data + "/member/wal" || !log.StartsWith(data + "/", StringComparison.Ordinal) ? ""
-            : " --wal-dir " + PosixShell.Quote("/restore" + log[data.Length..]);
+            : " --wal-dir " + PosixShell.Quote("/work" + log[data.Length..]);
 }

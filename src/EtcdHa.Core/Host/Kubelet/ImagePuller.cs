@@ -43,22 +43,6 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns a script that defines the shell function <c>run</c>. That function runs a program in a container created from the given
-    /// image. The given host folder is mounted in the container at <c>/restore</c>. This method returns null if no tool on the host can run
-    /// containers.
-    /// </summary>
-    public static string? RunnerOf(KubeletFacts facts, string image, string folder)
-    {
-        string[] able = [.. facts.ImageTools.Where(name => name != "crictl")];
-        return ToolOf(facts with { ImageTools = able }) is not { Run: { } run } ? null : $$"""
-            folder={{PosixShell.Quote(folder)}}
-            image={{PosixShell.Quote(image)}}
-            run() { {{run}} "$@"; }
-
-            """.ReplaceLineEndings("\n");
-    }
-
-    /// <summary>
     /// Pulls the topology's etcd image and the container runtime's sandbox (pause) image on a host, unless the images are already present.
     /// The tool that pulls the images, such as crictl, depends on the host's container runtime.
     /// </summary>

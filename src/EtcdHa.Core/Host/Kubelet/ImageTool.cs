@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <param name="Pull">The shell command that pulls the image named in <c>$image</c>. For ctr, <c>$hosts</c> names the directory that
 /// configures the registry's mirrors.</param>
 /// <param name="Run">The start of a shell command that runs a program in a container of the image <c>$image</c>. The container has no
-/// network, and the host directory <c>$folder</c> is mounted at <c>/restore</c>. Null if the tool can run only pods, not single
-/// containers.</param>
+/// network, and works in the host directory <c>$folder</c>, which is mounted at <c>/work</c>. ctr needs a name in <c>$container</c>. Null
+/// if the tool can run only pods, not single containers.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     public const string DockerHub = "docker.io";
 
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
-        + " --volume \"$folder:/restore\" \"$image\"";
+        + " --volume \"$folder:/work\" --workdir /work \"$image\"";
 
     /// <summary>
     /// The command-line tools that EtcdHa can use to pull container images. If a host's container runtime is unknown, the tools are tried
@@ -108,8 +108,8 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
             "crictl" => new(name, crictl + " images -q --no-trunc \"$image\"", crictl + " pull \"$image\"", null),
             "ctr" => new(
                 name, ctr + " images ls name==\"$image\" | sed 1d", ctr + " images pull ${hosts:+--hosts-dir \"$hosts\"} \"$image\"",
-                ctr + " run --rm --env ETCDCTL_API=3 --mount \"type=bind,src=$folder,dst=/restore,options=rbind:rw\""
-                    + " \"$image\" \"restore-$$\""),
+                ctr + " run --rm --env ETCDCTL_API=3 --mount \"type=bind,src=$folder,dst=/work,options=rbind:rw\""
+                    + " --cwd /work \"$image\" \"$container\""),
             "podman" => new(
                 name, "podman image inspect --format '{{.Digest}}' \"$image\"", "podman pull \"$image\"", name + RunByEngine),
             _ => new(

@@ -21,8 +21,8 @@ namespace EtcdHa.Commands;
 /// <para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same
 /// revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that
 /// revision. Compacted does not indicate a problem with the file.</para>
-/// <para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd
-/// binary. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary
+/// <para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that member's etcd
+/// image. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary
 /// etcd.</para>
 /// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in
 /// /var/lib on the host: twice the snapshot size plus 1 GiB.</para>

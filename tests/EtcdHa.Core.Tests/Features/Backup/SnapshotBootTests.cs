@@ -88,8 +88,32 @@ public sealed class SnapshotBootTests : IDisposable
         Wording.Approve(error.Message);
     }
 
-    private static async Task<BootedSnapshot> BootAsync(TestHost host, TestEtcdCluster etcd, string path, Action<long> progress)
+    [Fact]
+    public async Task A_container_that_cannot_be_run_is_reported_with_the_error_of_the_runtime()
     {
+        await using TestHost host = await TestHost.CreateAsync();
+        await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
+
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), _ => { }, "echo 'ctr: permission denied' >&2; exit 1"));
+
+        Assert.Equal("EtcdToolUnavailable", error.ErrorId);
+        Assert.Contains("etcdutl failed: ctr: permission denied", error.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<BootedSnapshot> BootAsync(
+        TestHost host, TestEtcdCluster etcd, string path, Action<long> progress, string? ctr = null)
+    {
+        // Stands in for a container: this machine's programs run in the mounted folder, with an environment of their own.
+        host.Install("ctr", ctr ?? $$"""
+            while [ "$1" != --mount ]; do shift || exit; done
+            folder=${2#*src=}
+            cd "${folder%%,*}" || exit
+            program=$7
+            shift 7
+            case $program in /work/*) program=.${program#/work} ;; *) program={{Path.GetDirectoryName(TestEtcdCluster.EtcdctlPath)}}/$program ;; esac
+            exec env -i ETCDCTL_API=3 "$program" "$@"
+            """);
         EtcdTopology topology = Samples.Page() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(

@@ -394,7 +394,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         host.Install("crictl", "echo present");
         host.Install("ctr", $"""
             case $* in
-                *--help) echo {(canRaiseRevision ? "--bump-revision" : "--data-dir")} ;;
+                *--help) echo --data-dir {(canRaiseRevision ? "--bump-revision" : "")} ;;
                 *'snapshot restore'*)
                     [ ! -e {RestoreFails} ] || exit 1
                     echo "$*" >> {RestoreLog}

@@ -34,6 +34,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         Tell("put boot 1");
         Run<EtcdBackup>("$topology | Backup-EtcdCluster $folder -StagingPath $staging");
         string before = Hosts[1].Root("pgrep -x etcd; cat /proc/net/tcp | grep -c ' 0A '");
+        using IDisposable noexec = Faults.MountNoExec(Hosts[1], "/var/lib/etcdha");
 
         EtcdSnapshot snapshot;
         await using (ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))

@@ -43,6 +43,10 @@ internal static class Faults
     public static IDisposable KubeletAsInLife(LabHost host)
         => host.Plant("echo KUBELET_PACE=real > /etc/default/kubelet-standin", "rm -f /etc/default/kubelet-standin");
 
+    /// <summary>No program can be run from the folder, as on a host whose /var is mounted noexec.</summary>
+    public static IDisposable MountNoExec(LabHost host, string folder) => host.Plant(
+        $"mkdir -p {folder}; mount --bind {folder} {folder}; mount -o remount,bind,noexec {folder}", $"umount --lazy {folder}");
+
     /// <summary>Another etcd beside the member's, on ports and data of its own.</summary>
     /// <param name="host">The host.</param>
     /// <param name="imageTag">Such as 3.5.16-0.</param>

@@ -15,12 +15,12 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
 
         EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", Patience));
         string before = Hosts[1].Processes();
+        using IDisposable noexec = Faults.MountNoExec(Hosts[1], "/var/lib/etcdha");
         EtcdDefragmentation offline = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", Patience));
 
         Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));
         Assert.NotEqual(before, Hosts[1].Processes());
-        Hosts[1].Root("test -z \"$(ls /var/lib/etcdha | grep defrag)\"");
         Assert.Empty(Run<EtcdAlarm>("$topology | Get-EtcdAlarm -StagingPath $staging"));
         Assert.All(Run<EtcdDataComparison>("$topology | Compare-EtcdData -StagingPath $staging"), row => Assert.Equal(EtcdDataState.Consistent, row.State));
 

@@ -1,0 +1,72 @@
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.Kubelet;
+
+/// <summary>
+/// Runs the programs of an etcd image on a host, each in a container of its own. The hosts have no etcdutl or etcdctl, and a copy could not
+/// be run from a file system that is mounted noexec.
+/// </summary>
+/// <param name="Command">See <see cref="ImageTool.Run"/>.</param>
+internal sealed record EtcdTools(string Image, string Command)
+{
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>After <see cref="FindAsync"/>, etcdutl if the image has it (etcd 3.5 and later), otherwise etcdctl.</summary>
+    public string Program { get; private init; } = "";
+
+    /// <summary>Whether the command that was found has --bump-revision. A restore lacks it before etcd 3.4.27 and 3.5.10.</summary>
+    public bool CanBumpRevision { get; private init; }
+
+    /// <summary>Returns null if no tool on the host can run a container.</summary>
+    public static EtcdTools? Of(KubeletFacts facts, string image)
+        => ImagePuller.ToolOf(facts with { ImageTools = [.. facts.ImageTools.Except(["crictl"])] })?.Run is { } run ? new(image, run) : null;
+
+    /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>.</exception>
+    public static EtcdTools Require(KubeletFacts facts, string image, string hostName, EtcdMember member) => Of(facts, image)
+        ?? throw Unavailable(
+            hostName, member, image, $"the host has none of these tools: {string.Join(", ", ImageTool.Names.Except(["crictl"]))}");
+
+    /// <summary>Finds the program that has a command for a data directory, by running its help. The host must have the image.</summary>
+    /// <param name="command">Such as <c>snapshot restore</c>.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>, with the output of each attempt.</exception>
+    public static async Task<EtcdTools> FindAsync(
+        HostSession session, EtcdMember member, string image, string command, CancellationToken cancellationToken)
+    {
+        EtcdTools tools = Require(await session.QueryAsync(KubeletFacts.Query, cancellationToken), image, session.HostName, member);
+        string script = tools.Functions("") + $$"""
+            folder=$(mktemp -d /run/etcdha-tool.XXXXXX)
+            {{PosixShell.AtExit("rmdir -- \"$folder\"")}}
+            for program in etcdutl etcdctl; do
+                if ! help=$(run "$program" {{command}} --help 2>&1); then
+                    printf 'failed|%s failed: %s\n' "$program" "$(printf '%s\n' "$help" | tail -n 3 | tr '\n' ' ')"
+                    continue
+                fi
+                case $help in *--bump-revision*) echo 'bump|' ;; esac
+                case $help in *--data-dir*) printf 'program|%s\n' "$program"; exit 0 ;; esac
+                printf 'failed|%s {{command}} has no --data-dir\n' "$program"
+            done
+
+            """.ReplaceLineEndings("\n");
+        RemoteOutput output = await session.RunAsync("find etcd's tools", script, QueryTimeout, cancellationToken, repeatable: true);
+        RemoteAnswer answer = output.ThrowIfFailed().Answer;
+        return answer.Value("program") is { } program
+            ? tools with { Program = program, CanBumpRevision = answer.Value("bump") is not null }
+            : throw Unavailable(session.HostName, member, image, string.Join("; ", answer.Values("failed").Select(why => why.Trim())));
+    }
+
+    /// <summary>
+    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the directory <c>/work</c>, which is the given
+    /// folder of the host. <c>serve SECONDS PROGRAM … &amp;</c> starts one beside it, which stops at a signal to <c>$!</c> or after the time.
+    /// </summary>
+    public string Functions(string folder) => $$"""
+        folder={{PosixShell.Quote(folder)}}
+        image={{PosixShell.Quote(Image)}}
+        container=etcdha-$$
+        run() { {{Command}} "$@"; }
+        serve() { container=$container-server seconds=$1; shift; exec timeout -k 10 "$seconds" {{Command}} "$@"; }
+
+        """.ReplaceLineEndings("\n");
+
+    private static EtcdHostException Unavailable(string hostName, EtcdMember member, string image, string why)
+        => new(EtcdError.EtcdToolUnavailable, hostName, image, why) { Subject = member };
+}
