@@ -101,7 +101,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, start.HostName, start.CertificateFiles[0].Path);
 
         // The data directory has the cluster ID even without a quorum, so etcd is queried only for what the files do not show.
-        bool hasOwnData = start.ClusterId is not null && entries.Any(e => e.Name == NameOf(start) && (e.Id is "" || e.Id == start.MemberId));
+        bool hasOwnData = start.ClusterId is not null
+            && entries.Any(e => e.Name == NameOf(start) && (e.Id is "" || e.Id == start.MemberId));
         bool hasVersion = ManifestDifference.ImageOf(start.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
         EtcdEndpointHealth? health = isAnswering && !(hasOwnData && hasVersion) ? await _survey.CheckAsync(start, cancellationToken) : null;
         string? id = hasOwnData ? start.ClusterId : health?.ClusterId ?? Given.ClusterId;

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Writes the settings of the hosts as a new topology. <see cref="HostSettings"/> updates an existing one.</summary>
 internal static partial class FirstTopology
 {
-    /// <param name="given">The topology that the operator supplied. Only the settings that the hosts do not show are copied from it.</param>
+    /// <param name="given">The operator's topology. Only the settings that the hosts do not show are copied from it.</param>
     /// <param name="start">The host at which the import started. Its certificates give the key algorithm and the validity periods.</param>
     /// <param name="kubernetesVersion">Null to derive the version from the manifests.</param>
     /// <param name="etcdVersion">The version that etcd reports; null if the manifest shows it.</param>

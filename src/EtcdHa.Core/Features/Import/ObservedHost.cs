@@ -162,12 +162,11 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     public static async Task<ObservedHost> DiscoverAsync(HostSession session, EtcdMember via, CancellationToken cancellationToken)
     {
         HostQuery<InspectedHost> query = InspectedHost.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
-        HostAnswer answer = await session.QueryAsync([query, texts, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([query, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
         InspectedHost inspected = answer.Of(query);
         ObservedHost host = (inspected.Etcd.Manifest ?? inspected.Etcd.Stopped) is null
             ? await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken)
-            : OfStaticPod(session, inspected, answer, answer.Of(texts).GetValueOrDefault(KubeletOptions.DefaultConfigPath));
+            : OfStaticPod(session, inspected, answer);
 
         // The settings show where the data and the CA key are.
         EtcdMember member = via with { ExtraArgs = [new("trusted-ca-file", host.CertificateFiles[0].Path)] };
@@ -178,13 +177,16 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(host.WithDataDirectory, member);
         HostQuery<AppliedSettings> applied = AppliedSettings.Query(Unknown, member);
-        answer = await session.QueryAsync([data, applied], cancellationToken);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
+        answer = await session.QueryAsync([data, applied, texts], cancellationToken);
+        string? kubelet = host.Service is null ? answer.Of(texts).GetValueOrDefault(KubeletOptions.DefaultConfigPath) : null;
         WalMetadata? ids = answer.Of(data).Metadata;
         return host with
         {
             ClusterId = ids is null ? null : EtcdIds.Hex(ids.Value.ClusterId),
             MemberId = ids is null ? null : EtcdIds.Hex(ids.Value.MemberId),
             AppliedSettings = answer.Of(applied),
+            KubeletSetting = kubelet is null ? null : KubeletFields.SettingsIn(kubelet),
             Certificates = await host.CertificatesAsync(session, cancellationToken),
         };
     }
@@ -258,7 +260,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         }
     }
 
-    private static ObservedHost OfStaticPod(HostSession session, InspectedHost host, HostAnswer answer, string? kubeletConfig)
+    private static ObservedHost OfStaticPod(HostSession session, InspectedHost host, HostAnswer answer)
     {
         string? name = host.Etcd.NextStart?["name"];
         host = host with { Etcd = host.Etcd with { Own = [.. host.Etcd.All.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
@@ -277,7 +279,6 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             ManagedBy = evidence is null ? EtcdManager.EtcdHa : EtcdManager.Kubeadm,
             Evidence = evidence,
             KubeletVersion = answer.Of(KubeletFacts.Query).Version,
-            KubeletSetting = kubeletConfig is null ? null : KubeletFields.SettingsIn(kubeletConfig),
         };
     }
 

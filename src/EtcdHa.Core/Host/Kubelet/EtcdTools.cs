@@ -19,7 +19,10 @@ internal sealed record EtcdTools(string Image, string Command)
 
     /// <summary>Returns null if no tool on the host can run a container.</summary>
     public static EtcdTools? Of(KubeletFacts facts, string image)
-        => ImagePuller.ToolOf(facts with { ImageTools = [.. facts.ImageTools.Except(["crictl"])] })?.Run is { } run ? new(image, run) : null;
+    {
+        ImageTool? tool = ImagePuller.ToolOf(facts with { ImageTools = [.. facts.ImageTools.Except(["crictl"])] });
+        return tool?.Run is { } run ? new(image, run) : null;
+    }
 
     /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>.</exception>
     public static EtcdTools Require(KubeletFacts facts, string image, string hostName, EtcdMember member) => Of(facts, image)
@@ -55,8 +58,9 @@ internal sealed record EtcdTools(string Image, string Command)
     }
 
     /// <summary>
-    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the directory <c>/work</c>, which is the given
-    /// folder of the host. <c>serve SECONDS PROGRAM … &amp;</c> starts one beside it, which stops at a signal to <c>$!</c> or after the time.
+    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
+    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c> gets
+    /// a signal.
     /// </summary>
     public string Functions(string folder) => $$"""
         folder={{PosixShell.Quote(folder)}}

@@ -73,7 +73,7 @@ public sealed class TestEtcdHostCommand : ClusterCommand
     [Parameter]
     public SwitchParameter SkipDiskLatency { get; set; }
 
-    /// <summary>Hides the inherited -ThrottleLimit parameter, because the hosts of a cluster test their connections to each other.</summary>
+    /// <summary>Hides -ThrottleLimit, because the hosts of a cluster test their connections to each other.</summary>
     public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</summary>
