@@ -36,14 +36,9 @@ internal sealed partial record ClusterFacts(
     /// <summary>The UID key and the revision of the healthy voters, read after all other facts; empty if they were not read.</summary>
     public IReadOnlyDictionary<EtcdMember, UidKey> UidKeys { get; init; } = ImmutableDictionary<EtcdMember, UidKey>.Empty;
 
-    /// <summary>
-    /// Whether the member list is part of data that went back in time. Members that start empty get the list from their manifests, so it
-    /// can lack the member that still has the data. False if most of the listed members are not in the topology, because a restore would
-    /// leave them running.
-    /// </summary>
-    public bool IsMemberListOutdated => Cached.IsMemberListOutdated ??= MemberList is not null && UidKeys.Count > 0
-        && QuorumRule.IsMajority(Topology.Members.Count(member => EntryAt(member) is not null), MemberList.Count)
-        && RecordedHistory.LossOf(RunningClusterId, UidKeys) is not null;
+    /// <summary>See <see cref="ClusterHistory.IsMemberListOutdated"/>.</summary>
+    public bool IsMemberListOutdated => Cached.IsMemberListOutdated ??= MemberList is not null && RecordedHistory.IsMemberListOutdated(
+        RunningClusterId, UidKeys, MemberList.Count, known: Topology.Members.Count(member => EntryAt(member) is not null));
 
     /// <summary>The member list with which the topology can be compared; null if the list is unknown or outdated.</summary>
     public IReadOnlyList<EtcdClusterMember>? CurrentMemberList => IsMemberListOutdated ? null : MemberList;
