@@ -227,7 +227,7 @@ internal sealed class ClusterFactsReader(
     {
         // If the command's topology lacks the cluster ID or the initial-cluster-token, take the missing value from the topology in the
         // staging folder. For example, Restore-EtcdCluster has no token at this point, because it generates a new token later.
-        EtcdTopology? staged = StagedTopology.Find(stagingPath);
+        EtcdTopology? staged = TopologyStore.FindStaged(stagingPath);
         EtcdTopology known = topology with
         {
             ClusterId = topology.ClusterId ?? staged?.ClusterId,
@@ -236,7 +236,7 @@ internal sealed class ClusterFactsReader(
 
             // Only a restore gets a topology whose recorded settings have not been read yet.
             BackupSchedule = Request is { Operation: ClusterOperation.Restore }
-                ? RecordedSettings.Apply(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
+                ? TopologyStore.WithSettings(topology, stagingPath).BackupSchedule : topology.BackupSchedule,
         };
         return new(known, ReadStagingFolder(staged), [.. inspected], clock.GetUtcNow());
     }

@@ -6,6 +6,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
@@ -121,7 +122,7 @@ internal sealed class ClusterGuard(
     {
         if (topology.ClusterUid is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
         {
-            TopologyRecorder.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
+            TopologyStore.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
 
         if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))

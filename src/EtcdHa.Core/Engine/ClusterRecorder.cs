@@ -65,7 +65,7 @@ internal static class ClusterRecorder
             }
 
             record = record with { Revision = key?.Revision ?? 0 };
-            if (key is not null && StagedTopology.Find(context.StagingPath)?.ClusterUid == record.Uid)
+            if (key is not null && TopologyStore.FindStaged(context.StagingPath)?.ClusterUid == record.Uid)
             {
                 context.Staging.Files.WriteText(context.Staging.RecordPath, $"{record}\n");
             }

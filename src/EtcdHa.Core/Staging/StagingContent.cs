@@ -9,7 +9,7 @@ internal static class StagingContent
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the path is not a staging folder.</exception>
     public static EtcdStaging Of(string stagingPath)
     {
-        EtcdTopology topology = StagedTopology.Read(stagingPath);
+        EtcdTopology topology = TopologyStore.ReadStaged(stagingPath);
         var folder = new StagingFolder(stagingPath);
         (EtcdMember Member, string Name)[] leaves =
             [.. topology.Members.SelectMany(member => KubeadmCertificates.LeafNames.Select(name => (member, name)))];

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Staging;
 
-internal static class TopologyStore
+internal static partial class TopologyStore
 {
     /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
     /// <exception cref="EtcdTopologyException">The file is not a valid topology, and the error gives the line and column of the problem. If
@@ -93,7 +93,7 @@ internal static class TopologyStore
     /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file could not be edited, and was left
     /// unchanged.</exception>
-    public static void Update(string path, Func<EtcdTopology, EtcdTopology> change)
+    public static void Edit(string path, Func<EtcdTopology, EtcdTopology> change)
     {
         string text = WorkstationFile.Read(path);
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
@@ -101,11 +101,11 @@ internal static class TopologyStore
 
         // First try to edit the topology file by rewriting only the values that changed. If that fails, try a broader edit, which also
         // rewrites unchanged values in EtcdHa's own YAML notation.
-        string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
+        string edited = TryEdit(Tree(old)) ?? TryEdit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
 
-        string? Edit(YamlTree before)
+        string? TryEdit(YamlTree before)
         {
             try
             {
@@ -161,7 +161,7 @@ internal static class TopologyStore
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
-            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
+            Edit(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
         }
 
         if (withSchema)

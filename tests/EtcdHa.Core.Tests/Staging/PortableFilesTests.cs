@@ -37,7 +37,7 @@ public sealed class PortableFilesTests : IDisposable
         TopologyStore.Export(Samples.Page(), file, withSchema: false, replace: false);
         var added = new EtcdMember("infra3", "10.0.0.9") { SshTarget = new("10.0.0.9") { KnownHostsFile = [_folder["hosts"], "~/hosts"] } };
 
-        TopologyStore.Update(file, old => old with { Members = [.. old.Members, added] });
+        TopologyStore.Edit(file, old => old with { Members = [.. old.Members, added] });
 
         Assert.Equal(["./hosts", "~/hosts"], AsWritten(file).Members[3].SshTarget!.KnownHostsFile!);
     }

@@ -11,9 +11,9 @@ public sealed class StagedTopologyTests
     {
         using var folder = new TemporaryFolder();
         EtcdTopology topology = With("abc");
-        StagedTopology.Write(topology with { ClusterId = "beef" }, folder["staging"]);
+        TopologyStore.WriteStaged(topology with { ClusterId = "beef" }, folder["staging"]);
 
-        EtcdTopology resolved = StagedTopology.Resolve(topology, folder["staging"]);
+        EtcdTopology resolved = TopologyStore.WithStaged(topology, folder["staging"]);
 
         Assert.Equal("beef", resolved.ClusterId);
         Assert.Contains("--initial-cluster-state=existing", EtcdManifest.Write(resolved, resolved.Members[0]), StringComparison.Ordinal);
@@ -42,22 +42,22 @@ public sealed class StagedTopologyTests
         string staging = folder["staging"];
         if (staged != "-")
         {
-            StagedTopology.Write(With(staged), staging);
+            TopologyStore.WriteStaged(With(staged), staging);
         }
 
         if (result is null)
         {
-            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedTopology.Resolve(With(given), staging));
+            EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.WithStaged(With(given), staging));
             Assert.Equal("StagingTokenMismatch", error.ErrorId);
             Wording.Approve(error.Message);
             return;
         }
 
-        EtcdTopology resolved = StagedTopology.WithToken(StagedTopology.Resolve(With(given), staging), count => new byte[count]);
-        StagedTopology.RequireToken(resolved);
-        StagedTopology.Write(resolved, staging);
+        EtcdTopology resolved = TopologyStore.WithToken(TopologyStore.WithStaged(With(given), staging), count => new byte[count]);
+        TopologyStore.RequireToken(resolved);
+        TopologyStore.WriteStaged(resolved, staging);
         byte[] first = File.ReadAllBytes(Path.Combine(staging, "topology.yaml"));
-        StagedTopology.Write(StagedTopology.Resolve(With(given), staging), staging);
+        TopologyStore.WriteStaged(TopologyStore.WithStaged(With(given), staging), staging);
 
         Assert.Equal(result switch { "none" => null, "made" => "etcd-cluster-" + new string('0', 32), _ => result }, resolved.InitialClusterToken);
         Assert.Equal(first, File.ReadAllBytes(Path.Combine(staging, "topology.yaml")));
@@ -66,7 +66,7 @@ public sealed class StagedTopologyTests
     [Fact]
     public void A_token_that_is_not_generated_yet_is_refused_where_it_would_not_be_saved()
     {
-        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedTopology.RequireToken(With("new")));
+        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.RequireToken(With("new")));
 
         Assert.Equal("StagingTokenMissing", error.ErrorId);
         Wording.Mentions(error.Message, "infra0,infra1,infra2", "initial-cluster-token");
@@ -78,7 +78,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         TopologyStore.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
 
-        Assert.Equal("abc", StagedTopology.Resolve(With("abc"), folder.Path).InitialClusterToken);
+        Assert.Equal("abc", TopologyStore.WithStaged(With("abc"), folder.Path).InitialClusterToken);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class StagedTopologyTests
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder["topology.yaml"], "apiVersion: etcdha/v1\nkind: EtcdTopology\nmembres: []\n");
 
-        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => StagedTopology.Resolve(With("abc"), folder.Path));
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyStore.WithStaged(With("abc"), folder.Path));
 
         Assert.Equal(3, error.Line);
     }

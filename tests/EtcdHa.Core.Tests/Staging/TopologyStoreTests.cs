@@ -42,21 +42,21 @@ public sealed class TopologyStoreTests : IDisposable
         EtcdTopology replaced = old with { ClusterId = "beef" };
         var added = new EtcdMember("infra9", "10.0.0.99");
 
-        TopologyStore.Update(File1, file => file.WithMemberOf(replaced, old.Members[0]));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced, old.Members[0]));
         Assert.Equal(("beef", old.Members[0]), (TopologyStore.Load(File1).ClusterId, TopologyStore.Load(File1).Members[0]));
-        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members, added] }, added));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members, added] }, added));
         Assert.Equal([.. old.Members, added], TopologyStore.Load(File1).Members);
-        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
         Assert.Equal([.. old.Members.Skip(1), added], TopologyStore.Load(File1).Members);
 
         EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare") };
-        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
-        TopologyStore.Update(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
         Assert.Equal([.. old.Members.Skip(1), renamed], TopologyStore.Load(File1).Members);
 
         File.AppendAllText(File1, "# ours\n");
-        TopologyStore.Update(File1, file => file.WithMemberOf(old, renamed));
+        TopologyStore.Edit(File1, file => file.WithMemberOf(old, renamed));
         Assert.Equal(old.Members.Skip(1), TopologyStore.Load(File1).Members);
         Assert.Equal("beef", TopologyStore.Load(File1).ClusterId);
         Assert.EndsWith("# ours\n", File.ReadAllText(File1), StringComparison.Ordinal);
@@ -124,13 +124,13 @@ public sealed class TopologyStoreTests : IDisposable
         TopologyStore.Export(page with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
         EtcdTopology desired = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
-        TopologyStore.Update(File1, file => file.WithVersionOf(desired));
+        TopologyStore.Edit(File1, file => file.WithVersionOf(desired));
         EtcdTopology now = TopologyStore.Load(File1);
         Assert.Equal(("3.5.30-0", "9"), (now.ImageTag, Assert.Single(now.ExtraArgs).Value));
         Assert.DoesNotContain(_folder.Path, File.ReadAllText(File1), StringComparison.Ordinal);
 
         File.AppendAllText(File1, "# ours\n");
-        TopologyStore.Update(File1, file => file.WithVersionOf(page));
+        TopologyStore.Edit(File1, file => file.WithVersionOf(page));
         Assert.Equal(page.ImageTag, TopologyStore.Load(File1).ImageTag);
     }
 

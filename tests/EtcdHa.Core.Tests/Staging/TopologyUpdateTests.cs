@@ -88,7 +88,7 @@ public sealed class TopologyUpdateTests : IDisposable
             File.WriteAllText(Path, text.ReplaceLineEndings(newline));
             string desired = TopologyFile.Write(change(TopologyStore.Load(Path)));
 
-            TopologyStore.Update(Path, change);
+            TopologyStore.Edit(Path, change);
 
             string edited = File.ReadAllText(Path);
             Assert.Equal(desired, TopologyFile.Write(TopologyStore.Load(Path)));
@@ -107,7 +107,7 @@ public sealed class TopologyUpdateTests : IDisposable
             File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
 
-        TopologyStore.Update(Path, t => t with
+        TopologyStore.Edit(Path, t => t with
         {
             ClusterId = "beef",
             Members = [t.Members[0] with { Address = "10.0.0.9" }, t.Members[1] with { SshTarget = null }, new("d", "10.0.0.10")],

@@ -4,6 +4,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -189,7 +190,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     };
 
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
-        => TopologyRecorder.Record(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
+        => TopologyStore.Update(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
 
     // Installs the backup timer on the members' hosts. Returns the members on whose hosts anything was changed.
     private async Task<IReadOnlyList<EtcdMember>> InstallAsync(

@@ -257,7 +257,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         if (IsTopologyNew)
         {
-            StagedTopology.Write(context.Topology, context.StagingPath);
+            TopologyStore.WriteStaged(context.Topology, context.StagingPath);
             _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(context.Topology, member));
         }
     }

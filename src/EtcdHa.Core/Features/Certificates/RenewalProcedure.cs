@@ -5,6 +5,7 @@ using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Certificates;
 
@@ -160,7 +161,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
 
     private Task RecordAsync()
     {
-        TopologyRecorder.Record(Topology, Context.StagingPath, _request.ApplyTo, Context.Events.Warning);
+        TopologyStore.Update(Topology, Context.StagingPath, _request.ApplyTo, Context.Events.Warning);
         Topology = _desired;
         return Task.CompletedTask;
     }

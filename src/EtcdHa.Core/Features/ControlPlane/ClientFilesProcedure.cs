@@ -119,7 +119,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         // interrupted later.
         lock (_recording)
         {
-            TopologyRecorder.Record(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
+            TopologyStore.Update(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
         }
 
         await session.CleanUpInterruptedRunAsync(cancellationToken);

@@ -127,7 +127,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
 
     private async Task<ImportedCluster> RefreshAsync(CancellationToken cancellationToken)
     {
-        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
+        EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
         if (staged is null)
         {
             ImportedStaging.RequireEmptyOrImported(context.StagingPath);
@@ -407,7 +407,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     // member's new name. If that member was removed from the cluster, the value is "none".
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
     {
-        EtcdTopology decided = StagedTopology.WithCaKeyHost(Given, staged);
+        EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
         return decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder ? decided.CaKeyHost
             : (members.FirstOrDefault(m => m.Name == holder.Name)
                 ?? members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name)))?.Name
@@ -461,7 +461,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     private static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
 
     // A refresh overwrites the staging folder, so files without a UID must share most of their members.
-    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other) => StagedTopology.IsSameCluster(one, other)
+    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other) => TopologyStore.IsSameCluster(one, other)
         && ((one.ClusterId is not null && one.ClusterId == other.ClusterId)
             || ClusterIdentity.Of(one).Owns(ClusterIdentity.Of(other)) == Ownership.Ours
             || one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address))) > one.Members.Count / 2);

@@ -41,7 +41,7 @@ internal static class EditImport
         // The topology file comes first, because the edits exist nowhere else once the staged files are overwritten.
         if (topology.Path is { } path)
         {
-            TopologyStore.Update(path, file => Apply(copy ?? file, differences));
+            TopologyStore.Edit(path, file => Apply(copy ?? file, differences));
         }
 
         foreach (StagedEdit edit in edits)
@@ -53,7 +53,7 @@ internal static class EditImport
     }
 
     // The edited copy replaces the topology, so it must not be older than the topology.
-    private static EtcdTopology ReadCopy(EtcdTopology topology, StagedEdit edit) => StagedTopology.Text(topology) == edit.Original
+    private static EtcdTopology ReadCopy(EtcdTopology topology, StagedEdit edit) => TopologyStore.StagedText(topology) == edit.Original
         ? TopologyStore.Load(edit.Path) with { Path = topology.Path }
         : throw Unsupported(edit, "the topology has also changed since this file was generated.");
 
@@ -117,7 +117,7 @@ internal static class EditImport
             throw Unsupported(edit, $"this part changes the identity or the ports of a member:\n{remaining}");
         }
 
-        if (!StagedTopology.AreEqual(WithSettings(imported, difference), imported))
+        if (!TopologyStore.AreEqual(WithSettings(imported, difference), imported))
         {
             throw Unsupported(edit, "another file sets a different value for a setting of the whole cluster.");
         }

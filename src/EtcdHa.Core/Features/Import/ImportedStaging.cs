@@ -41,14 +41,14 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     public void Write(DateTimeOffset now)
     {
         using StagingLock held = StagingLock.Take(folder.Path);
-        IReadOnlyList<EtcdMember> before = StagedTopology.Find(folder.Path)?.Members ?? [];
+        IReadOnlyList<EtcdMember> before = TopologyStore.FindStaged(folder.Path)?.Members ?? [];
         foreach (EtcdMember gone in before.ExceptBy(topology.Members.Select(m => m.Name), m => m.Name))
         {
             folder.RemoveMember(gone);
         }
 
         bool wasRenewed = topology.Members.Any(IsReplaced);
-        StagedTopology.Write(topology, folder.Path);
+        TopologyStore.WriteStaged(topology, folder.Path);
         WriteCa();
         foreach (EtcdMember member in topology.Members)
         {

@@ -52,7 +52,7 @@ internal static class CaKeyPlacement
     {
         if (topology is { CaKeyHost: { } host, Path: { } path } && LacksField(path, topology))
         {
-            TopologyRecorder.Record(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
+            TopologyStore.Update(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
         }
     }
 

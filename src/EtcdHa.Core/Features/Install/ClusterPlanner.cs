@@ -50,7 +50,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         if (Only is null)
         {
             // The plan has the exact content of every generated file, and some of those files contain the token.
-            request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
+            request = request with { Topology = TopologyStore.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         }
 
         DateTimeOffset now = context.Clock.GetUtcNow();

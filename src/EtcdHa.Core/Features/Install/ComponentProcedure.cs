@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -54,5 +55,5 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
     }
 
     private void RecordCaKeyHost(string? host) => Topology =
-        TopologyRecorder.Record(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
+        TopologyStore.Update(Topology, Context.StagingPath, copy => copy with { CaKeyHost = host }, Context.Events.Warning);
 }

@@ -5,6 +5,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -64,7 +65,7 @@ internal sealed record InstallCheck
         }
 
         return mayChange
-            ? TopologyRecorder.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New())
+            ? TopologyStore.RecordFirstBuild(context.Topology, context.StagingPath, rows, context.Events.Warning, ClusterUid.New())
             : context.Topology;
     }
 

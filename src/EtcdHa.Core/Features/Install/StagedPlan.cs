@@ -27,9 +27,9 @@ internal sealed record StagedPlan(
         [
             // Write topology.yaml to the staging folder, unless that file already matches the command's topology. If only one of the two
             // topologies has a cluster ID, ignore that difference, because a new cluster's ID is saved outside the plan.
-            StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
-                && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
-                : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
+            TopologyStore.FindStaged(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
+                && TopologyStore.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
+                : Text("Write the topology", null, folder, folder.TopologyPath, TopologyStore.StagedText(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
             ca is not null ? null
                 : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
@@ -59,7 +60,7 @@ internal sealed class AcceptDataLossProcedure(ClusterContext context, string clu
         string uid = ClusterUid.New();
         UidKey key = await Context.Etcd.CallAsync(Topology, endpoint, UidKey.Write(uid), cancellationToken);
         await ClusterRecorder.WriteAsync(Context, Topology.Members, [new(Topology.ClusterId!, uid, key.Revision)], CancellationToken.None);
-        Topology = TopologyRecorder.Record(
+        Topology = TopologyStore.Update(
             Topology, Context.StagingPath, copy => copy with { ClusterId = Topology.ClusterId, ClusterUid = uid }, Context.Events.Warning);
     }
 }

@@ -287,7 +287,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public static async Task UpdateConfigsAsync(
         ClusterContext context, EtcdTopology topology, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
-        StagedTopology.Write(topology, context.StagingPath);
+        TopologyStore.WriteStaged(topology, context.StagingPath);
         await context.With(context.Events with { HostFailed = WarnNotUpdated }).ForEachHostAsync(
             members,
             async (other, token) =>

@@ -5,6 +5,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;
 
@@ -130,7 +131,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     {
         await ClusterMembership.UpdateConfigsAsync(
             Context, desired, desired.Members.Where(m => m.Name != changed.Member.Name), cancellationToken);
-        TopologyRecorder.RecordInFile(
+        TopologyStore.UpdateFile(
             changed.Topology, Context.StagingPath, file => file.WithMemberOf(desired, changed.Member), Context.Events.Warning);
         Topology = desired;
         await OperationRecord.EndAsync(Context.Hosts, OperationKind.MemberChange, cancellationToken);

@@ -7,6 +7,7 @@ using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Migration;
 
@@ -199,7 +200,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
 
     private async Task RecordAsync(MigrationState state, CancellationToken cancellationToken)
     {
-        Topology = TopologyRecorder.Record(
+        Topology = TopologyStore.Update(
             Topology, Context.StagingPath, copy => state.ControlPlane.Count == 0 ? copy : copy with { ControlPlane = state.ControlPlane },
             Context.Events.Warning);
         await Task.WhenAll(state.OldHosts.Select(host => host.SaveUnitAsync(cancellationToken)));
@@ -210,7 +211,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     {
         EtcdTopology desired = Migrated(Topologies.Destination);
         await ClusterMembership.UpdateConfigsAsync(Context, desired, desired.Members, cancellationToken);
-        TopologyRecorder.RecordInFile(Context.Topology, Context.StagingPath, Migrated, Context.Events.Warning);
+        TopologyStore.UpdateFile(Context.Topology, Context.StagingPath, Migrated, Context.Events.Warning);
         Topology = desired;
         await OperationRecord.EndAsync(Context.Hosts, OperationKind.Migration, cancellationToken);
         Context.Events.Warning(

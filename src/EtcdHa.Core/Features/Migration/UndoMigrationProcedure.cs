@@ -45,8 +45,8 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
                 Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(Topologies.Old, "delete the record")],
                 Apply = token =>
                 {
-                    StagedTopology.Write(Topology = original, Context.StagingPath);
-                    TopologyRecorder.RecordInFile(
+                    TopologyStore.WriteStaged(Topology = original, Context.StagingPath);
+                    TopologyStore.UpdateFile(
                         original, Context.StagingPath, file => file with { Members = [.. file.Members.Where(IsOld)] },
                         Context.Events.Warning);
                     return OperationRecord.EndAsync(Context.Hosts, OperationKind.Migration, token);

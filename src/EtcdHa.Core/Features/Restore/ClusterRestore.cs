@@ -57,8 +57,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreCa ca = RequireValidRequest();
-        EtcdTopology topology = RecordedSettings.Apply(
-            StagedTopology.WithCaKeyHost(context.Topology, StagedTopology.Find(context.StagingPath)), context.StagingPath);
+        EtcdTopology topology = TopologyStore.WithSettings(
+            TopologyStore.WithCaKeyHost(context.Topology, TopologyStore.FindStaged(context.StagingPath)), context.StagingPath);
 
         // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
@@ -259,10 +259,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         EtcdTopology desired = state.Desired;
         await ForEachAsync(state, state.Members, (_, _, restorer, token) => restorer.MarkStartedAsync(token), cancellationToken);
-        StagedTopology.Write(desired, context.StagingPath);
+        TopologyStore.WriteStaged(desired, context.StagingPath);
         EtcdMember[] changed =
             [.. state.Dropped, .. desired.Members.Where((m, i) => i == 0 || request.Original?.Members.Contains(m) == false)];
-        TopologyRecorder.RecordInFile(
+        TopologyStore.UpdateFile(
             context.Topology, context.StagingPath, file => changed.Aggregate(file, (edited, m) => edited.WithMemberOf(desired, m)),
             context.Events.Warning);
         return await new BackupSchedule(context.With(desired)).AdoptAsync(desired, state.Members, cancellationToken);
@@ -438,7 +438,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", context.Topology.Members));
         }
 
-        StagedTopology.RefuseForeign(context.Topology, context.StagingPath);
+        TopologyStore.RefuseForeign(context.Topology, context.StagingPath);
         return ca;
     }
 

@@ -35,8 +35,8 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
 
         // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
         EtcdTopology original = request.Original ?? context.Topology;
-        EtcdTopology? staged = StagedTopology.Find(context.StagingPath);
-        IEnumerable<EtcdMember> earlier = staged is not null && StagedTopology.IsSameCluster(staged, original) ? staged.Members : [];
+        EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
+        IEnumerable<EtcdMember> earlier = staged is not null && TopologyStore.IsSameCluster(staged, original) ? staged.Members : [];
         EtcdMember[] left = [.. original.Members.Concat(earlier).ExceptBy(context.Topology.Members.Select(m => m.Address), m => m.Address)];
         ClusterIdentity cluster = IdentityOf(context, request);
         State[] states = await Task.WhenAll(left.Select(old => InspectAsync(context, original, old, cluster, cancellationToken)));

@@ -131,7 +131,7 @@ internal static class RestoreTopology
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
         }
 
-        StagedTopology.RefuseForeign(copy, stagingPath);
+        TopologyStore.RefuseForeign(copy, stagingPath);
     }
 
     /// <summary>Returns the topology without the other members.</summary>

@@ -43,7 +43,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         EtcdStagingException? mismatch = null;
         try
         {
-            topology = RecordedFields.Resolve(topology, stagingPath);
+            topology = TopologyStore.Resolve(topology, stagingPath);
         }
         catch (EtcdStagingException e) when (e.Id is EtcdError.StagingTokenMismatch or EtcdError.StagingClusterIdMismatch)
         {

@@ -6,6 +6,7 @@ using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
@@ -338,7 +339,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     private void Record(EtcdTopology hop)
     {
         CaKeyPlacement.Record(hop, Context.StagingPath, Context.Events.Warning);
-        TopologyRecorder.RecordInFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
+        TopologyStore.UpdateFile(Context.Topology, Context.StagingPath, file => file.WithVersionOf(hop), Context.Events.Warning);
         Topology = hop;
     }
 

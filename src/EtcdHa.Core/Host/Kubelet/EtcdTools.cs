@@ -59,8 +59,8 @@ internal sealed record EtcdTools(string Image, string Command)
 
     /// <summary>
     /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
-    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c> gets
-    /// a signal.
+    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
+    /// gets a signal.
     /// </summary>
     public string Functions(string folder) => $$"""
         folder={{PosixShell.Quote(folder)}}

@@ -146,7 +146,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         else if (_files.Count > 0)
         {
             var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
-            EtcdTopology topology = RecordedFields.Resolve(Topology, _staging);
+            EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);

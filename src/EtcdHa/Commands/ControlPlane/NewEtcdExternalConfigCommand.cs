@@ -88,7 +88,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
 
         // Skip a topology that was already processed, so that the kubeadm configuration is written only once per cluster. The same topology
         // can arrive several times, because the previous cmdlet in the pipeline may send one object per member.
-        if (_seen.Exists(t => StagedTopology.AreEqual(t, Topology)))
+        if (_seen.Exists(t => TopologyStore.AreEqual(t, Topology)))
         {
             return;
         }

@@ -266,9 +266,9 @@ public abstract class MemberCommand : AsyncCmdlet
         // record.
         TopologyRules.Validate(topology);
         EtcdTopology resolved =
-            Staging == StagingUse.None ? RecordedFields.FromFile(topology, staging) : RecordedFields.Resolve(topology, staging);
+            Staging == StagingUse.None ? TopologyStore.WithFile(topology, staging) : TopologyStore.Resolve(topology, staging);
         KnownTopology[] sharing = [.. _known.Where(k => k.Staging == staging)];
-        if (sharing.FirstOrDefault(k => StagedTopology.AreEqual(k.Resolved, resolved)) is { } equal)
+        if (sharing.FirstOrDefault(k => TopologyStore.AreEqual(k.Resolved, resolved)) is { } equal)
         {
             resolved = equal.Resolved;
         }

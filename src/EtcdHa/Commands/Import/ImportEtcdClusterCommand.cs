@@ -167,7 +167,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             if (Refresh)
             {
                 TopologyRules.Validate(given);
-                given = RecordedFields.FromFile(given, staging);
+                given = TopologyStore.WithFile(given, staging);
             }
             else
             {
@@ -217,7 +217,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             return;
         }
 
-        EtcdTopology topology = Refresh ? found.Topology : StagedTopology.Resolve(found.Topology, staging);
+        EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStaged(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
         string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
@@ -244,7 +244,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
         if (Refresh)
         {
-            TopologyRecorder.RecordInFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
+            TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
             pipeline.WriteObject(topology);
             return;
         }

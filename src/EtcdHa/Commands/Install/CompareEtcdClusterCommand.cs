@@ -60,7 +60,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)
-        => StagedTopology.RequireToken(ReadOnlyRule.Refusal(topology) is { } refusal ? throw refusal : topology);
+        => TopologyStore.RequireToken(ReadOnlyRule.Refusal(topology) is { } refusal ? throw refusal : topology);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -61,7 +61,7 @@ public sealed class InstallEtcdStaticPodCommand : DisruptiveGuideCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Check(EtcdTopology topology) => StagedTopology.RequireToken(topology);
+    private protected override void Check(EtcdTopology topology) => TopologyStore.RequireToken(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ComponentProcedure(

@@ -275,7 +275,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     {
         EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyStore.TryLoad(DestinationFile) : null);
         return known is null ? null
-            : known.ClusterUid ?? StagedTopology.Find(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
+            : known.ClusterUid ?? TopologyStore.FindStaged(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
     }
 
     // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.
@@ -299,7 +299,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
         // The topology in a backup may be older than the one that a staging folder was made for.
         bool isNew = given is null && existing is null;
-        if (isNew && StagedTopology.Find(staging) is not null)
+        if (isNew && TopologyStore.FindStaged(staging) is not null)
         {
             throw new EtcdTopologyException(
                 EtcdError.RestoreTopologyRequired, request.SnapshotPath, $"the staging folder {staging} belongs to another topology file");

@@ -76,7 +76,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
             this.Attempt(given, () =>
             {
                 string staging = FilePaths.New(this, given);
-                Show(ParameterSetName == OfTopology ? Topology : StagedTopology.Read(staging), staging);
+                Show(ParameterSetName == OfTopology ? Topology : TopologyStore.ReadStaged(staging), staging);
             });
             return;
         }
@@ -105,7 +105,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
             return;
         }
 
-        EtcdTopology topology = RecordedFields.Resolve(given, staging);
+        EtcdTopology topology = TopologyStore.Resolve(given, staging);
         if (!EtcdIds.AreKnown(topology))
         {
             WriteWarning(

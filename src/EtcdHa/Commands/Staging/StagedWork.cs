@@ -18,8 +18,8 @@ internal static class StagedWork
         foreach (IGrouping<string, MemberWork> cluster in members.GroupBy(w => w.StagingPath))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            EtcdTopology topology = StagedTopology.WithToken(cluster.First().Topology, RandomNumberGenerator.GetBytes);
-            StagedTopology.Write(topology, cluster.Key);
+            EtcdTopology topology = TopologyStore.WithToken(cluster.First().Topology, RandomNumberGenerator.GetBytes);
+            TopologyStore.WriteStaged(topology, cluster.Key);
             foreach (MemberWork work in cluster)
             {
                 yield return work with { Topology = topology };

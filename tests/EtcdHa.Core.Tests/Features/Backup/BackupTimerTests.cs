@@ -59,11 +59,11 @@ public sealed class BackupTimerTests
         EtcdTopology scheduled = await backups.RegisterAsync([cluster.Member], Schedule, Token);
         Assert.Empty(cluster.Failures);
         EtcdTopology known = isInTopology ? scheduled : cluster.Topology;
-        StagedTopology.Write(known, cluster.StagingPath);
+        TopologyStore.WriteStaged(known, cluster.StagingPath);
 
         EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
 
-        Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, StagedTopology.Read(cluster.StagingPath).BackupSchedule));
+        Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, TopologyStore.ReadStaged(cluster.StagingPath).BackupSchedule));
         ScheduledBackups added = await cluster["infra1"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
         Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }

@@ -60,7 +60,7 @@ public sealed class ClusterRefresherTests
 
     private static async Task<EtcdTopology> RefreshAsync(TestCluster cluster, EtcdTopology stale)
     {
-        StagedTopology.Write(stale, cluster.StagingPath);
+        TopologyStore.WriteStaged(stale, cluster.StagingPath);
         ClusterContext context = ClusterImporterTests.ContextOf(cluster, stale);
         await using ClusterHosts hosts = context.Hosts;
         var importer = new ClusterImporter(context, new FakeEtcdClient(), isRefresh: true);

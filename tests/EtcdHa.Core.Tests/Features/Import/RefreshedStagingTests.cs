@@ -46,7 +46,7 @@ public sealed class RefreshedStagingTests : IDisposable
         new ImportedStaging(own, renamed, CertificatesOf(own, renamed), Assert.Fail).Write(Make.Now);
 
         Assert.False(Directory.Exists(_files["own/infra2"]));
-        Assert.Equal("third", StagedTopology.Read(own.Path).Members[2].Name);
+        Assert.Equal("third", TopologyStore.ReadStaged(own.Path).Members[2].Name);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class RefreshedStagingTests : IDisposable
     private async Task<StagingFolder> StageAsync(string name)
     {
         var folder = new StagingFolder(_files[name]);
-        StagedTopology.Write(Topology, folder.Path);
+        TopologyStore.WriteStaged(Topology, folder.Path);
         await folder.Ca.EnsureAsync(Topology, Make.Now, Token);
         foreach (EtcdMember member in Topology.Members)
         {

@@ -51,7 +51,7 @@ public sealed class CaKeyPlacementTests
         CaKeyPlacement.Record(run.Topology, cluster.StagingPath, Assert.Fail);
 
         Assert.Equal("infra0", TopologyStore.Load(file).CaKeyHost);
-        cluster.Topology = StagedTopology.Resolve(held, cluster.StagingPath);
+        cluster.Topology = TopologyStore.WithStaged(held, cluster.StagingPath);
         Assert.Equal("infra0", cluster.Topology.CaKeyHost);
         Assert.True((await cluster.PlanAsync()).IsEmpty);
     }

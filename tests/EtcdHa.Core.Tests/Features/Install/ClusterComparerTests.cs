@@ -203,7 +203,7 @@ public sealed class ClusterComparerTests
         TestCluster cluster = await TestCluster.CreateAsync();
         cluster.Topology = cluster.Topology with { CertificateValidity = validity ?? cluster.Topology.CertificateValidity };
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
-        StagedTopology.RequireToken(cluster.Topology);
+        TopologyStore.RequireToken(cluster.Topology);
         return cluster;
     }
 

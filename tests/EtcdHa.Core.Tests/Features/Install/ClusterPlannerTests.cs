@@ -141,11 +141,11 @@ public sealed class ClusterPlannerTests
     internal static async Task TakeSingleStepsAsync(TestCluster cluster)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        EtcdTopology topology = StagedTopology.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
+        EtcdTopology topology = TopologyStore.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
         cluster.Topology = topology;
         DateTimeOffset now = DateTimeOffset.UtcNow;
         var folder = new StagingFolder(cluster.StagingPath);
-        StagedTopology.Write(topology, cluster.StagingPath);
+        TopologyStore.WriteStaged(topology, cluster.StagingPath);
         folder.WriteKubeadmConfig(cluster.Member, KubeadmConfigWriter.Write(topology, cluster.Member));
         await folder.Ca.EnsureAsync(topology, now, token);
         await folder.Certificates(topology, cluster.Member, now).EnsureAsync(CertificateReplacement.None, token);

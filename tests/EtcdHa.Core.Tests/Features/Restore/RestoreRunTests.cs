@@ -166,7 +166,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
         Cluster.Topology = Cluster.Topology with { BackupSchedule = new() };
-        StagedTopology.Write(Cluster.Topology, Cluster.StagingPath);
+        TopologyStore.WriteStaged(Cluster.Topology, Cluster.StagingPath);
         File.Delete(Hosts[1][KubeletOptions.DefaultConfigPath]);
 
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
@@ -244,7 +244,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
             BackupSchedule = new() { Copy = new() { Command = Command } },
             Patches = [new(EtcdPatchType.Strategic, """{"spec":{"initContainers":[{"name":"x","image":"x","command":["planted"]}]}}""")],
         };
-        StagedTopology.Write(Cluster.Topology, Cluster.StagingPath);
+        TopologyStore.WriteStaged(Cluster.Topology, Cluster.StagingPath);
         string plan = "";
 
         await using EtcdClusterClient health = Health(Cluster.Hosts);
@@ -421,7 +421,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         if (ended.Phase.Id == "update-topology")
         {
-            EtcdTopology restored = _etcd.Running = StagedTopology.Read(Cluster.StagingPath);
+            EtcdTopology restored = _etcd.Running = TopologyStore.ReadStaged(Cluster.StagingPath);
             restored.Members.ToList().ForEach(member => Cluster[member.Name].WriteWal(restored, member));
         }
     }

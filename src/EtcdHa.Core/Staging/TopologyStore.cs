@@ -1,0 +1,269 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Topology;
+
+namespace EtcdHa.Core.Staging;
+
+/// <summary>
+/// Keeps the three copies of a topology in step: the operator's variable, the file that it was read from, and topology.yaml in the staging
+/// folder. The staged copy lets a script call New-EtcdTopology on every run, and still get the same token and the same generated files.
+/// </summary>
+/// <remarks>
+/// <para>Commands record the cluster ID, the UID, the token, caKeyHost, the control plane hosts and the backup schedule. For these fields,
+/// the file wins over the variable, and the staged copy supplies what is still missing. If the staged copy then has another ID or token,
+/// one of the copies is outdated, and the command is refused. All other fields are those of the variable.</para>
+/// <para>There are three exceptions, because a command cannot update a variable and may fail to update the file. The variable keeps an ID
+/// that the staged copy confirms. A token that was generated for the variable gives way to the staged token. If the file lacks them, the
+/// schedule comes from the staged copy alone, and the staged control plane hosts are added to the variable's.</para>
+/// </remarks>
+internal static partial class TopologyStore
+{
+    /// <summary>Returns the topology with the recorded fields that the rule above chooses.</summary>
+    /// <exception cref="EtcdStagingException">See <see cref="WithStaged"/>.</exception>
+    public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
+        => WithSettings(WithStaged(WithFile(topology, stagingPath), stagingPath), stagingPath);
+
+    /// <summary>Saves recorded fields in the staged copy and in the operator's file. A copy that does not exist is skipped.</summary>
+    /// <param name="change">Called once for each copy.</param>
+    /// <param name="warn">Receives a warning if the operator's file cannot be updated. This failure does not stop the command, because the
+    /// cluster has already been changed.</param>
+    /// <returns>The changed topology.</returns>
+    /// <exception cref="EtcdStagingException">The staging folder cannot be written.</exception>
+    public static EtcdTopology Update(
+        EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (FindStaged(stagingPath) is { } staged)
+        {
+            WriteStaged(change(staged), stagingPath);
+        }
+
+        UpdateFile(topology, stagingPath, change, warn);
+        return change(topology);
+    }
+
+    /// <summary>The part of <see cref="Update"/> for a command that writes the staged copy itself.</summary>
+    public static void UpdateFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    {
+        if (topology.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
+        {
+            return;
+        }
+
+        try
+        {
+            Edit(path, change);
+        }
+        catch (EtcdHaException e)
+        {
+            warn($"The topology file was not updated. {e.Message} "
+                + $"Fix this error, then update the file by running: {CommandText.Refresh(topology, stagingPath)}");
+        }
+    }
+
+    /// <summary>Saves the ID and the UID of a cluster in both copies of the topology. Existing values are kept.</summary>
+    public static EtcdTopology RecordIdentity(EtcdTopology topology, string stagingPath, string clusterId, string uid, Action<string> warn)
+        => Update(
+            topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid },
+            warn);
+
+    /// <summary>
+    /// Records the cluster ID and UID if a health check shows that the cluster bootstrapped from this staging folder has a quorum.
+    /// </summary>
+    /// <param name="uid">Null if the caller cannot record a UID on the hosts. The UID is then the one that an import would derive.</param>
+    public static EtcdTopology RecordFirstBuild(
+        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn, string? uid = null)
+    {
+        if (topology.ClusterId is not null || !EtcdIds.AreKnown(topology))
+        {
+            return topology;
+        }
+
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        if (!health.Any(row => row.HasQuorum == true && row.ClusterId == id) || FindStaged(stagingPath) is null)
+        {
+            return topology;
+        }
+
+        var folder = new StagingFolder(stagingPath);
+        uid ??= ClusterUid.Derive(id, StagedMember.ReadCertificate(folder, folder.CaCertificatePath)?.Document?.Sha256);
+        return RecordIdentity(topology, stagingPath, id, uid, warn);
+    }
+
+    /// <summary>
+    /// The part of <see cref="Resolve"/> that takes the ID, the UID, the token and caKeyHost from the operator's file. A file that now
+    /// describes another cluster is ignored.
+    /// </summary>
+    public static EtcdTopology WithFile(EtcdTopology topology, string stagingPath)
+    {
+        if (topology.Path is not { } path || TryLoad(path) is not { } file || !IsSameCluster(file, topology))
+        {
+            return topology;
+        }
+
+        topology = topology with
+        {
+            CaKeyHost = WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
+            ClusterUid = file.ClusterUid ?? topology.ClusterUid,
+        };
+
+        // An earlier command may have been unable to write the ID to the file.
+        if (file.ClusterId == topology.ClusterId
+            || (topology.ClusterId is not null && TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
+                && id == topology.ClusterId))
+        {
+            return topology;
+        }
+
+        return topology with
+        {
+            ClusterId = file.ClusterId,
+            InitialClusterToken = IsTokenPending(file) ? topology.InitialClusterToken : file.InitialClusterToken,
+            IsTokenGenerated = file.IsTokenGenerated,
+        };
+    }
+
+    /// <summary>The part of <see cref="Resolve"/> that fills in these four fields from the staged copy.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology and the staging
+    /// folder have a different token or cluster ID, so one of them is outdated. <c>StagingFolderClusterMismatch</c>: the staging folder
+    /// belongs to another cluster.</exception>
+    public static EtcdTopology WithStaged(EtcdTopology topology, string stagingPath)
+    {
+        if (FindOwn(topology, stagingPath) is not { } staged)
+        {
+            return topology;
+        }
+
+        topology = WithCaKeyHost(topology, staged);
+        if (topology.ClusterUid is null && staged.ClusterUid is not null)
+        {
+            topology = topology with { ClusterUid = staged.ClusterUid };
+        }
+
+        string refresh = CommandText.Refresh(topology, stagingPath);
+        if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
+        {
+            return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
+                : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
+                : throw new EtcdStagingException(
+                    EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
+        }
+
+        // If the initial-cluster-token is taken from the staging folder, take the cluster ID from the staging folder too. The two values
+        // must match, because the cluster ID is computed from the token.
+        string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
+        return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
+            ? topology with { InitialClusterToken = token, ClusterId = clusterId }
+            : throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
+    }
+
+    /// <summary>The part of <see cref="Resolve"/> for the control plane hosts and the backup schedule.</summary>
+    public static EtcdTopology WithSettings(EtcdTopology topology, string stagingPath)
+    {
+        EtcdTopology? file = topology.Path is null ? null : IfSameCluster(TryLoad(topology.Path), topology);
+        EtcdTopology? staged = IfSameCluster(FindStaged(stagingPath), topology);
+        if (file is null && staged is null)
+        {
+            return topology;
+        }
+
+        EtcdTopology controlPlane = file?.ControlPlane is not null ? file
+            : staged?.ControlPlane is null || topology.ControlPlane is [] ? topology
+            : staged.WithControlPlaneHosts(topology.ControlPlaneHosts());
+        EtcdTopology current = topology with
+        {
+            ControlPlane = controlPlane.ControlPlane,
+            ControlPlaneCertificatesDirectory = controlPlane.ControlPlaneCertificatesDirectory,
+            BackupSchedule = file?.BackupSchedule ?? staged?.BackupSchedule,
+        };
+        return current == topology ? topology : current;
+    }
+
+    private static EtcdTopology? IfSameCluster(EtcdTopology? copy, EtcdTopology topology)
+        => copy is not null && IsSameCluster(copy, topology) ? copy : null;
+
+    /// <summary>Fills in a missing caKeyHost from another copy, if the topology has that member.</summary>
+    public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
+        => topology.CaKeyHost is null && staged is not null
+            && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
+                ? topology with { CaKeyHost = staged.CaKeyHost }
+                : topology;
+
+    /// <summary>Throws if the staging folder belongs to another cluster.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
+    public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
+
+    private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
+    {
+        EtcdTopology? staged = FindStaged(stagingPath);
+        return staged is null || IsSameCluster(staged, topology)
+            ? staged
+            : throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, topology);
+    }
+
+    /// <summary>Reads the copy of the topology in the staging folder.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the staging folder has no topology.</exception>
+    public static EtcdTopology ReadStaged(string stagingPath)
+    {
+        string path = new StagingFolder(stagingPath).TopologyPath;
+        return FindStaged(stagingPath) ?? throw new EtcdStagingException(EtcdError.StagingTopologyMissing, path);
+    }
+
+    /// <summary>Whether two topologies have the same content.</summary>
+    public static bool AreEqual(EtcdTopology one, EtcdTopology other) => StagedText(one) == StagedText(other);
+
+    /// <summary>
+    /// Generates a random initial-cluster-token if the topology requests a generated token and has none yet. Returns the resulting
+    /// topology.
+    /// </summary>
+    public static EtcdTopology WithToken(EtcdTopology topology, Func<int, byte[]> randomBytes)
+        => IsTokenPending(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
+
+    /// <summary>
+    /// Throws if the topology requests a generated initial-cluster-token and has none yet. This method does not generate the token itself,
+    /// because the token would not be saved and would differ on every call.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenMissing</c>.</exception>
+    public static void RequireToken(EtcdTopology topology)
+    {
+        if (IsTokenPending(topology))
+        {
+            throw new EtcdStagingException(EtcdError.StagingTokenMissing, topology);
+        }
+    }
+
+    /// <summary>Writes the topology into the staging folder, unless the file already has the same content.</summary>
+    public static void WriteStaged(EtcdTopology topology, string stagingPath)
+    {
+        var folder = new StagingFolder(stagingPath);
+        folder.WriteGenerated(folder.TopologyPath, StagedText(topology));
+    }
+
+    public static EtcdTopology? FindStaged(string stagingPath)
+    {
+        var folder = new StagingFolder(stagingPath);
+        return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
+    }
+
+    // Returns the topology as YAML, for saving in the staging folder. The YAML does not record whether an existing initial-cluster-token
+    // was generated by EtcdHa or specified by the user.
+    internal static string StagedText(EtcdTopology topology)
+        => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
+
+    // Whether the topology's initial-cluster-token is still to be generated.
+    internal static bool IsTokenPending(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
+
+    private static string NameOf(EtcdTopology topology)
+        => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);
+
+    /// <summary>
+    /// Checks whether two files that the operator uses together describe the same cluster. Without a recorded identity, the operator's
+    /// choice of the files stands, unless they share no member address.
+    /// </summary>
+    public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
+    {
+        // Accepting a data loss changes the UID and keeps the ID. One of the files may have missed that change.
+        Ownership owner = ClusterIdentity.Of(topology).Owns(ClusterIdentity.Of(copy));
+        return (copy.ClusterId is not null && copy.ClusterId == topology.ClusterId)
+            || (owner == Ownership.Ours && copy.ClusterUid is not null && topology.ClusterUid is not null)
+            || (owner != Ownership.Foreign && copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address)));
+    }
+}
