@@ -223,12 +223,26 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     [InlineData("Get-EtcdAlarm", 0)]
     [InlineData("Get-EtcdAlarm -FailureLimit 2", 2)]
     [InlineData("Backup-EtcdCluster ./backups", 0)]
+    [InlineData("Get-EtcdRunJournal", 0)]
+    [InlineData("Get-EtcdRunJournal -FailureLimit 2", 2)]
+    [InlineData("Unlock-EtcdHost -Confirm:$false", 0)]
     public void Only_cmdlets_that_change_clusters_have_a_default_failure_limit(string command, int skipped)
     {
         ScriptResult result = Session.Invoke($"{Clusters} | {command} -ClusterThrottleLimit 1");
 
         Assert.StartsWith("[c1] ", result.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.Equal(skipped, result.ErrorIds.Count(id => id == "ClusterSkipped"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("-Refresh")]
+    public void An_import_that_fails_for_one_cluster_goes_on_with_the_others(string options)
+    {
+        ScriptResult result = Session.Invoke($"{Clusters} | ForEach-Object Topology | Import-EtcdCluster {options}");
+
+        Assert.Equal(["[c1]", "[c2]", "[c3]", "[c4]"], result.Errors.Select(error => error.ToString()[..4]).Order());
+        Assert.DoesNotContain("ClusterSkipped", result.ErrorIds);
     }
 
     [Fact]
