@@ -25,7 +25,7 @@ namespace EtcdHa.Commands;
 /// image. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary
 /// etcd.</para>
 /// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in
-/// /var/lib on the host: twice the snapshot size plus 1 GiB.</para>
+/// /var/lib on the host: twice the snapshot size plus 1 GiB. The host also needs ctr, podman or docker.</para>
 /// <para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that
 /// "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</para>
 /// <para>See about_EtcdHa_Backup.</para>

@@ -20,7 +20,7 @@ namespace EtcdHa.Commands;
 /// <para>The kubelet restarts etcd if etcd does not respond for 80 seconds. The cmdlet therefore refuses to defragment a running member if
 /// it expects the defragmentation to take more than 60 seconds. The estimate is based on how fast the first member was defragmented. If the
 /// cmdlet refuses, use -Offline. With -Offline, the cmdlet stops etcd, defragments the database with a tool from the etcd image, and starts
-/// etcd again.</para>
+/// etcd again. The host needs ctr, podman or docker to run that tool.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the
 /// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
