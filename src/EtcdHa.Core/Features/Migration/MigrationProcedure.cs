@@ -73,7 +73,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             throw new EtcdClusterException(EtcdError.LearnersUnsupported, tooOld.Name, tooOld.Health!.Version) { Subject = tooOld };
         }
 
-        if (state.OldHosts.FirstOrDefault(host => !host.CanStop && (state.IsListed(host.Member) || host.Etcd.MayRun)) is { } unknown)
+        if (state.OldMembers.FirstOrDefault(host => !host.CanStop && (state.IsListed(host.Member) || host.Etcd.MayRun)) is { } unknown)
         {
             throw MigrationErrors.Refused(
                 Context.Topology, $"etcd on {unknown.Session.HostName} is neither a static pod nor the main process of a running service",
@@ -156,11 +156,11 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             },
             new("clear-old-hosts", "Keep the old members from starting again. Files are renamed, not deleted")
             {
-                Pending = [.. state.OldHosts.SelectMany(host => Change.On(host.Member, host.ClearAction))],
+                Pending = [.. state.OldMembers.SelectMany(host => Change.On(host.Member, host.ClearAction))],
                 Apply = async token =>
                 {
                     EtcdQuorum cluster = await Context.With(Topologies.Destination).ReadMemberListAsync(token);
-                    await Task.WhenAll(state.OldHosts.Select(host => host.ClearAsync(cluster, token)));
+                    await Task.WhenAll(state.OldMembers.Select(host => host.ClearAsync(cluster, token)));
                 },
             },
             new("update-topology", "Record the new members. EtcdHa manages the cluster from now on")
@@ -203,7 +203,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         Topology = TopologyStore.Update(
             Topology, Context.StagingPath, copy => state.ControlPlane.Count == 0 ? copy : copy with { ControlPlane = state.ControlPlane },
             Context.Events.Warning);
-        await Task.WhenAll(state.OldHosts.Select(host => host.SaveUnitAsync(cancellationToken)));
+        await Task.WhenAll(state.OldMembers.Select(host => host.SaveUnitAsync(cancellationToken)));
         await Record.BeginAsync(Context.Hosts, cancellationToken);
     }
 

@@ -43,7 +43,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
             throw mismatch;
         }
 
-        OldHost[] old = await Task.WhenAll(Topologies.Old.Select(member => OldHost.InspectAsync(Combined, member, cancellationToken)));
+        OldMember[] old = await Task.WhenAll(Topologies.Old.Select(member => OldMember.InspectAsync(Combined, member, cancellationToken)));
         IReadOnlyList<EtcdSshTarget> controlPlane = Context.Topology.WithControlPlaneHosts(old
             .Where(host => host.HasApiServer && !IsKnownClient(host.Member.Address)).Select(host => host.Member.SshTargetOrDefault())
             .Where(target => Context.Topology.FindControlPlaneHost(target) is null)).ControlPlaneHosts();
@@ -72,7 +72,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         {
             string id = state.EntryOf(member)!.Id!;
             Context.Events.Progress(null, $"Removing {member}");
-            OldHost? service = state.OldHosts.FirstOrDefault(host => host.Member == member);
+            OldMember? service = state.OldMembers.FirstOrDefault(host => host.Member == member);
             Report(member, id, EtcdMembershipStatus.Removed, await guard.RemoveAsync(member, id, cancellationToken, service));
         }
     }
@@ -108,7 +108,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
 
         // An API server that the operator updates may connect through the loopback address, so its command line is checked.
         List<string> clients = [.. ClientConnections.Unknown(seen, known).Select(client => client.Address.ToString())];
-        foreach (OldHost host in state.OldHosts.Where(host => host.HasApiServer && IsKnownClient(host.Member.Address)))
+        foreach (OldMember host in state.OldMembers.Where(host => host.HasApiServer && IsKnownClient(host.Member.Address)))
         {
             HostApiServer server = await host.Session.QueryAsync(HostApiServer.Query, cancellationToken);
             string[] endpoints = [.. server.Processes.SelectMany(p => p.Servers), .. server.Manifest?.Servers ?? []];

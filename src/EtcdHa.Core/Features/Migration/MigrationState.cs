@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.Migration;
 /// <param name="ControlPlane">The control plane hosts to list in the topology.</param>
 /// <param name="Records">The unfinished migration that each host has recorded.</param>
 internal sealed record MigrationState(
-    MigrationTopologies Topologies, EtcdQuorum Cluster, IReadOnlyList<OldHost> OldHosts, IReadOnlyList<EtcdSshTarget> ControlPlane,
+    MigrationTopologies Topologies, EtcdQuorum Cluster, IReadOnlyList<OldMember> OldMembers, IReadOnlyList<EtcdSshTarget> ControlPlane,
     IReadOnlyDictionary<EtcdMember, OperationRecord> Records)
 {
     /// <summary>The new members that are not in the cluster, but whose hosts have data from an earlier attempt.</summary>

@@ -12,7 +12,7 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
     protected override ProcedurePlan Plan(MigrationState state)
     {
         EtcdMember[] leaving = [.. Topologies.New.Where(state.IsListed)];
-        OldHost[] stopped = [.. state.OldHosts.Where(host => host.IsStopped)];
+        OldMember[] stopped = [.. state.OldMembers.Where(host => host.IsStopped)];
         EtcdTopology original = Context.Topology with { Members = [.. Context.Topology.Members.Where(IsOld)] };
         QuorumGuard guard = Combined.NewQuorumGuard();
         return new($"Undo the migration of {Context.Topology}, and keep {string.Join(", ", Topologies.Old)}{ControlPlane.OutageNotice}",
@@ -22,7 +22,7 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
                 Pending = Change.On(stopped.Select(host => host.Member), "start etcd"),
                 Apply = async token =>
                 {
-                    foreach (OldHost host in stopped)
+                    foreach (OldMember host in stopped)
                     {
                         await guard.StartAsync(host.Member, host, token);
                     }

@@ -10,9 +10,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Migration;
 
-/// <summary>The host of a member that a migration replaces. Its kubelet configuration and its certificates are never changed.</summary>
+/// <summary>Stops, starts and clears a member that a migration replaces. Its kubelet and its certificates are never changed.</summary>
 /// <param name="Unit">The systemd unit that runs etcd; null for a static pod.</param>
-internal sealed record OldHost(ClusterContext Context, EtcdMember Member, HostSession Session, HostEtcd Etcd, string? Unit) : IMemberService
+internal sealed record OldMember(ClusterContext Context, EtcdMember Member, HostSession Session, HostEtcd Etcd, string? Unit) : IMemberService
 {
     /// <summary>Whether an API server runs on the host or has a manifest there.</summary>
     public bool HasApiServer { get; init; }
@@ -29,7 +29,7 @@ internal sealed record OldHost(ClusterContext Context, EtcdMember Member, HostSe
 
     private EtcdTopology Topology => Context.Topology;
 
-    public static async Task<OldHost> InspectAsync(ClusterContext context, EtcdMember member, CancellationToken cancellationToken)
+    public static async Task<OldMember> InspectAsync(ClusterContext context, EtcdMember member, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         HostQuery<HostEtcd> query = HostEtcd.Query(context.Topology, member);
