@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
