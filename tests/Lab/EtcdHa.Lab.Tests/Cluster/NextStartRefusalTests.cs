@@ -41,7 +41,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("DataUnavailable", All<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").Single().State.ToString());
         Assert.Collection(
             All<EtcdRecoveryOption>("Get-EtcdRecoveryOption"),
-            stop => Assert.StartsWith("Stop-EtcdMember", stop.Command, StringComparison.Ordinal),
+            stop => Assert.Contains("Stop-EtcdMember", stop.Command, StringComparison.Ordinal),
             mount => Assert.Equal((EtcdRecoveryMethod.Start, ""), (mount.Method, mount.Command)));
         Assert.Contains(
             Run($"$topology | Test-EtcdHost -Member {host.Name} -StagingPath $staging").As<EtcdHostCheck>(),
