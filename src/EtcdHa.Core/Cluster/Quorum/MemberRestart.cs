@@ -1,10 +1,8 @@
-using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
@@ -33,14 +31,9 @@ internal static class MemberRestart
                 : new EtcdHostException(EtcdError.MemberStopped, session.HostName, member) { Subject = member };
         }
 
-        // The tool must have the member's etcd version, which may differ from the topology's.
-        EtcdTools? tools = null;
-        if (isDefragmented && before.Own.Count > 0)
-        {
-            string image = ManifestDifference.ImageOf(before.Manifest) ?? EtcdImage.For(topology);
-            tools = await EtcdTools.FindAsync(session, member, image, "defrag", cancellationToken);
-        }
-
+        EtcdTools? tools = isDefragmented && before.Own.Count > 0
+            ? await OfflineDefragmentation.FindToolsAsync(session, topology, member, before.Manifest, cancellationToken)
+            : null;
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);

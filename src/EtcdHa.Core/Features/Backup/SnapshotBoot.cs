@@ -96,8 +96,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     private string BootScript(EtcdTools tools, bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         {{tools.Functions(_folder)}}
-        pid= tool={{tools.Program}} timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
-        {{PosixShell.AtExit($"[ -z \"$pid\" ] || kill \"$pid\" 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
+        pid= watcher= tool={{tools.Program}} timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
+        {{PosixShell.AtExit($"kill $pid $watcher 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
         {{ShellScript.Load("boot-snapshot.sh")}}
         """).ReplaceLineEndings("\n");
 

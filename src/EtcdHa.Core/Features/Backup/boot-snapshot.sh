@@ -1,7 +1,24 @@
 # shellcheck shell=sh disable=SC2154
 # Restores snapshot.db in the current directory, starts a private etcd with it, and prints its version, hash and number of keys.
-# Needs EtcdTools.Functions, $tool, $timeout (seconds) and $skip_hash_check (empty or 1). Sets $pid for the exit trap.
+# Needs EtcdTools.Functions, $tool, $timeout (seconds) and $skip_hash_check (empty or 1). Sets $pid and $watcher for the exit trap.
 # SnapshotBoot.cs reads the output.
+
+# The containers must not take the disk or the memory from the member on this host. Their processes are children of the container runtime,
+# so they do not inherit this shell's priority.
+# shellcheck disable=SC3013
+lower_priority() {
+    for process in /proc/[0-9]*; do
+        [ "$process/root/work" -ef . ] || continue
+        echo 1000 > "$process/oom_score_adj"
+        for task in "$process"/task/*; do set -- "$@" "${task##*/}"; done
+    done
+    [ $# -eq 0 ] || { renice -n 19 -p "$@"; ionice -c 3 -p "$@"; }
+}
+(
+    left=$((timeout * 2))
+    while [ "$left" -gt 0 ] && [ -f snapshot.db ]; do lower_priority || :; left=$((left - 1)); sleep 0.5; done
+) >/dev/null 2>&1 3<&- &
+watcher=$!
 
 clients=unix://clients:0
 client() { run etcdctl --endpoints="$clients" "$@"; }

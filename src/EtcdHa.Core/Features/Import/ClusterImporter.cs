@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
@@ -107,7 +106,10 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         EtcdEndpointHealth? health = isAnswering && !(hasOwnData && hasVersion) ? await _survey.CheckAsync(start, cancellationToken) : null;
         string? id = hasOwnData ? start.ClusterId : health?.ClusterId ?? Given.ClusterId;
         ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
-        string? uid = id is null ? null : await UidAsync(id, ca, own, isAnswering ? [start] : [], cancellationToken);
+
+        // The inspection does not see an etcd that runs under an unexpected user, but its answer shows that it runs.
+        ObservedHost[] answering = isAnswering ? [start with { IsEtcdRunning = true }] : [];
+        string? uid = id is null ? null : await UidAsync(id, ca, own, answering, cancellationToken);
         EtcdTopology topology = FirstTopology.Of(Given, members, start, KubernetesVersion, health?.Version, _warnings);
         topology = TopologyRules.Validate(topology with
         {
@@ -479,10 +481,10 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
 
     private static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
 
-    private static EtcdSshTarget? At(EtcdSshTarget? target, string host) => target is null ? null : target with
+    private EtcdSshTarget? At(EtcdSshTarget? target, string host) => target is null ? null : target with
     {
         HostName = host,
         HostKeyFingerprint = null,
-        HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
+        HostKeyPolicy = !isRefresh || target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 }

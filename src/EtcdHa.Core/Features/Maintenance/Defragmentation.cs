@@ -4,8 +4,8 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
@@ -44,7 +44,11 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     /// <summary>Returns the part of a plan that defragments the given members, one at a time.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
-        Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumAction.Defragment, members, token)],
+        Preconditions =
+        [
+            token => quorumGuard.RequirePossibleAsync(EtcdQuorumAction.Defragment, members, token),
+            token => context.OnHostsAsync(policy.IsOffline ? members : [], RequireToolsAsync, token),
+        ],
         Pending = Change.On(
             members,
             policy.IsOffline ? "stop etcd, defragment its database, and start etcd again"
@@ -156,6 +160,14 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             {
                 Subject = member,
             };
+        }
+    }
+
+    private async Task RequireToolsAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
+    {
+        if (await session.QueryAsync(HostEtcd.ManifestQuery, cancellationToken) is { } manifest)
+        {
+            await OfflineDefragmentation.FindToolsAsync(session, context.Topology, member, manifest, cancellationToken);
         }
     }
 }

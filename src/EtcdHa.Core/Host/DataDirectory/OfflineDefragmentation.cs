@@ -1,5 +1,8 @@
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
@@ -24,4 +27,11 @@ internal static class OfflineDefragmentation
         chown -- "$owner" "$db"
 
         """.ReplaceLineEndings("\n");
+
+    /// <summary>Finds the tool in the manifest's image. It must have the member's version, which may differ from the topology's.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>.</exception>
+    public static Task<EtcdTools> FindToolsAsync(
+        HostSession session, EtcdTopology topology, EtcdMember member, string manifest, CancellationToken cancellationToken)
+        => EtcdTools.FindAsync(
+            session, member, ManifestDifference.ImageOf(manifest) ?? EtcdImage.For(topology), "defrag", cancellationToken);
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
@@ -36,7 +37,35 @@ internal sealed record EtcdTools(string Image, string Command)
         HostSession session, EtcdMember member, string image, string command, CancellationToken cancellationToken)
     {
         EtcdTools tools = Require(await session.QueryAsync(KubeletFacts.Query, cancellationToken), image, session.HostName, member);
-        string script = tools.Functions("") + $$"""
+        try
+        {
+            return await tools.FindProgramAsync(session, member, command, cancellationToken);
+        }
+        catch (EtcdHostException e) when (e.Id == EtcdError.EtcdToolUnavailable && ImageTool.CanonicalName(image) != image)
+        {
+            EtcdTools canonical = tools with { Image = ImageTool.CanonicalName(image) };
+            return await canonical.FindProgramAsync(session, member, command, cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
+    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
+    /// gets a signal.
+    /// </summary>
+    public string Functions(string folder) => $$"""
+        folder={{PosixShell.Quote(folder)}}
+        image={{PosixShell.Quote(Image)}}
+        container=etcdha-{{RandomNumberGenerator.GetHexString(12, lowercase: true)}}
+        run() { {{Command}} "$@"; }
+        serve() { container=$container-server seconds=$1; shift; exec timeout -k 10 "$seconds" {{Command}} "$@"; }
+
+        """.ReplaceLineEndings("\n");
+
+    private async Task<EtcdTools> FindProgramAsync(
+        HostSession session, EtcdMember member, string command, CancellationToken cancellationToken)
+    {
+        string script = Functions("") + $$"""
             folder=$(mktemp -d /run/etcdha-tool.XXXXXX)
             {{PosixShell.AtExit("rmdir -- \"$folder\"")}}
             for program in etcdutl etcdctl; do
@@ -53,23 +82,9 @@ internal sealed record EtcdTools(string Image, string Command)
         RemoteOutput output = await session.RunAsync("find etcd's tools", script, QueryTimeout, cancellationToken, repeatable: true);
         RemoteAnswer answer = output.ThrowIfFailed().Answer;
         return answer.Value("program") is { } program
-            ? tools with { Program = program, CanBumpRevision = answer.Value("bump") is not null }
-            : throw Unavailable(session.HostName, member, image, string.Join("; ", answer.Values("failed").Select(why => why.Trim())));
+            ? this with { Program = program, CanBumpRevision = answer.Value("bump") is not null }
+            : throw Unavailable(session.HostName, member, Image, string.Join("; ", answer.Values("failed").Select(why => why.Trim())));
     }
-
-    /// <summary>
-    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
-    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
-    /// gets a signal.
-    /// </summary>
-    public string Functions(string folder) => $$"""
-        folder={{PosixShell.Quote(folder)}}
-        image={{PosixShell.Quote(Image)}}
-        container=etcdha-$$
-        run() { {{Command}} "$@"; }
-        serve() { container=$container-server seconds=$1; shift; exec timeout -k 10 "$seconds" {{Command}} "$@"; }
-
-        """.ReplaceLineEndings("\n");
 
     private static EtcdHostException Unavailable(string hostName, EtcdMember member, string image, string why)
         => new(EtcdError.EtcdToolUnavailable, hostName, image, why) { Subject = member };

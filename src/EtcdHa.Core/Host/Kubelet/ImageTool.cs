@@ -27,7 +27,7 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     public const string DockerHub = "docker.io";
 
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
-        + " --volume \"$folder:/work\" --workdir /work \"$image\"";
+        + " --user 0:0 --volume \"$folder:/work\" --workdir /work \"$image\"";
 
     /// <summary>
     /// The command-line tools that EtcdHa can use to pull container images. If a host's container runtime is unknown, the tools are tried
@@ -62,6 +62,20 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     {
         string first = image.Contains('/') ? image.Split('/')[0] : "";
         return first == "localhost" || first.AsSpan().ContainsAny('.', ':') ? first : DockerHub;
+    }
+
+    /// <summary>
+    /// Returns the name under which containerd stores an image that the kubelet has pulled: with a registry, and without a tag if it has a
+    /// digest. ctr looks names up literally.
+    /// </summary>
+    public static string CanonicalName(string image)
+    {
+        if (RegistryOf(image) == DockerHub && !image.StartsWith(DockerHub + "/", StringComparison.Ordinal))
+        {
+            image = $"{DockerHub}/{(image.Contains('/') ? "" : "library/")}{image}";
+        }
+
+        return TagBeforeDigest().Replace(image, "@");
     }
 
     /// <summary>
@@ -117,6 +131,9 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
                 name + RunByEngine),
         };
     }
+
+    [GeneratedRegex(":[^/:@]+@", RegexOptions.CultureInvariant)]
+    private static partial Regex TagBeforeDigest();
 
     [GeneratedRegex("sha256:[0-9a-f]{64}", RegexOptions.CultureInvariant)]
     private static partial Regex Digest();

@@ -27,6 +27,15 @@ public sealed class ImagePullerTests : IDisposable
     };
 
     [Theory]
+    [InlineData("localhost:5000/etcd:3.5.16-0", "localhost:5000/etcd:3.5.16-0")]
+    [InlineData("localhost:5000/etcd:3.5.16-0@sha256:ab", "localhost:5000/etcd@sha256:ab")]
+    [InlineData("localhost:5000/etcd@sha256:ab", "localhost:5000/etcd@sha256:ab")]
+    [InlineData("team/etcd:3.5", ImageTool.DockerHub + "/team/etcd:3.5")]
+    [InlineData("etcd:3.5", ImageTool.DockerHub + "/library/etcd:3.5")]
+    public void An_image_has_the_name_under_which_containerd_stores_it(string image, string expected)
+        => Assert.Equal(expected, ImageTool.CanonicalName(image));
+
+    [Theory]
     [MemberData(nameof(Tools))]
     public async Task The_tool_for_the_runtime_pulls_once(string tool, string socket, string facts, string pull)
     {

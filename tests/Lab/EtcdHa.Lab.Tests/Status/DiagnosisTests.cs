@@ -80,8 +80,10 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         hosts[1].Root("sed -i s/value-right/value-wrong/g /var/lib/etcd/member/snap/db");
         Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra1"));
         Assert.Equal("DataInconsistent", folder.ErrorOf("T | Add-EtcdMember infra3=10.0.0.9 -WhatIf"));
+
+        // A member that restarts without data can rejoin and catch up, which would give its data a majority.
+        folder.Succeed("T | Stop-EtcdMember -Member infra2");
         MemberData.LoseData(hosts[2]);
-        LabClock.Poll(30, () => Status(folder), status => status.Healthy == 2);
 
         Assert.All(Status(folder).NextSteps, step => Assert.Empty(step.Command));
         Assert.Equal("DataInconsistent", folder.ErrorOf("T | Repair-EtcdMember -Member infra2 -WhatIf"));
