@@ -31,7 +31,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             set --
             [ ! -f "$database" ] || set -- "$database"
             [ -z "$newest" ] || set -- "$@" "$newest"
-            [ $# = 0 ] || stat -L -c 'data-file|%s|%Y|%n' -- "$@"
+            [ $# = 0 ] || stat -L -c 'data-file|%s|%Y|%n' -- "$@" || :
             echo 'data|member'
             [ ! -e {{MemberSteps.ManifestPath}} ] && [ ! -e {{MemberSteps.StoppedManifestPath}} ] && [ -f "$database" ] || return 0
             [ ! -e "$restored" ] || return 0

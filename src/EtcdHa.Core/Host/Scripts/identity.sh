@@ -3,7 +3,8 @@
 # id prints a line such as "uid=1000(ubuntu) gid=1000(ubuntu) groups=1000(ubuntu),4(adm)". A group name cannot contain a comma.
 
 user=${SUDO_USER:-$(id -un)}
-ids=$(id -- "$user")
+# The id of uutils fails after printing the line if a group has no name.
+ids=$(id -- "$user") || [ -n "$ids" ]
 user_id=${ids#uid=}; user_id=${user_id%%[!0-9]*}
 group=${ids#* gid=}; group=${group%% groups=*}
 group_id=${group%%[!0-9]*}

@@ -5,6 +5,9 @@
 # "prefixed PREFIX" prints each line of its input with the prefix.
 
 mentions() {
+    # bash before 4.3 ends a line at its first NUL character.
+    # shellcheck disable=SC3028
+    case ${BASH_VERSION-} in [0-3].* | 4.[012].*) grep -qF -e "$2" -- "$1"; return ;; esac
     while IFS= read -r line || [ -n "$line" ]; do
         case $line in *"$2"*) return 0 ;; esac
     done < "$1" || :
