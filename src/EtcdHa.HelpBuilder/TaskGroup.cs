@@ -23,7 +23,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             new("kubeadm configuration", Kubernetes + "reference/config-api/kubeadm-config.v1beta4/"),
             [
                 "New-EtcdTopology", "New-EtcdMember", "Export-EtcdTopology", "Import-EtcdTopology", "Get-EtcdMemberIdentity",
-                "Get-EtcdImage", "Get-EtcdStaging", "Remove-EtcdStaging",
+                "Get-EtcdImage", "Remove-EtcdStaging",
             ]),
         new(
             "Connect over SSH",
@@ -54,7 +54,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             new("Monitoring etcd", Etcd + "op-guide/monitoring/"),
             [
                 "Get-EtcdCluster", "Test-EtcdClusterHealth", "Get-EtcdMember", "Compare-EtcdCluster", "Measure-EtcdCluster",
-                "Export-EtcdReport", "Export-EtcdStatus", "Format-EtcdHealth",
+                "Export-EtcdStatus", "Format-EtcdHealth",
             ]),
         new(
             "Replace, add or remove a member",
@@ -91,7 +91,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             "Upgrade and roll back",
             ["docs/runbooks/upgrade.md"],
             new("Upgrading etcd", Etcd + "upgrades/"),
-            ["Test-EtcdUpgrade", "Update-EtcdCluster"]),
+            ["Update-EtcdCluster"]),
         new(
             "Maintain a host",
             ["docs/runbooks/host-maintenance.md"],
@@ -101,7 +101,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             "Maintain the database",
             ["docs/runbooks/database-full.md"],
             new("etcd maintenance", Etcd + "op-guide/maintenance/"),
-            ["Get-EtcdAlarm", "Clear-EtcdAlarm", "Optimize-EtcdDatabase", "Compare-EtcdData"]),
+            ["Clear-EtcdAlarm", "Optimize-EtcdDatabase"]),
         new(
             "Take over an existing cluster",
             ["docs/runbooks/take-over.md", "docs/runbooks/migrate.md"],

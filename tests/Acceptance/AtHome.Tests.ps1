@@ -125,16 +125,15 @@ Describe 'Objects' {
         $row.SubjectAlternativeName | Should -Match '^infra0;localhost;10\.0\.0\.6'
     }
 
-    It 'tells where staging folders are, and what they hold' {
+    It 'shows with -WhatIf which secrets a staging folder has' {
         $topology | New-EtcdKubeadmConfig -StagingPath ./one | New-EtcdCertificateSet | Out-Null
         $topology | New-EtcdKubeadmConfig -StagingPath ./two | Out-Null
         Remove-EtcdStaging ./one -KeepCaKey -Confirm:$false
-        $found = Get-EtcdStaging | Where-Object StagingPath -Match '(one|two)$'
-        $found.HasCaKey | Should -Be $true, $false
-        $found.HasMemberKeys | Should -Be $false, $false
-        $found[0].NotAfter | Should -BeGreaterThan ([datetimeoffset]::UtcNow.AddDays(360))
-        "$(($found[0] | Get-EtcdMemberIdentity).Member)" | Should -Be 'infra0 infra1 infra2'
-        { Get-EtcdStaging / -ErrorAction Stop } | Should -Throw -ErrorId 'StagingTopologyMissing,*'
+        Start-Transcript ./whatif.txt | Out-Null
+        './one', './two' | Remove-EtcdStaging -WhatIf
+        Stop-Transcript | Out-Null
+        Get-Content ./whatif.txt -Raw | Should -Match '(?s)has the CA key, 0 member keys.*has no CA key, 0 member keys'
+        "$((Get-EtcdMemberIdentity ./one/topology.yaml).Member)" | Should -Be 'infra0 infra1 infra2'
     }
 
     It 'a file that was written is as Get-Item gives it' {

@@ -153,7 +153,7 @@ Describe 'The documented procedure' {
 
         It 'writes the evidence into one page, without a key' {
             $page = Join-Path $TestDrive 'report.html'
-            $topology | Export-EtcdReport $page -StagingPath $staging
+            $topology | Get-EtcdCluster -Detailed -StagingPath $staging | Export-EtcdStatus -Format Html -Path $page
             $html = Get-Content $page -Raw
             $html | Should -Match '(?s)^<!doctype html>.*</html>\s*$'
             $html | Should -Match $third

@@ -33,6 +33,9 @@ internal sealed class ClusterFactsReader(
     /// <summary>The clients for <see cref="FactParts.Peers"/>: the usual one, and one that connects through SSH.</summary>
     public (EtcdClusterClient Usual, EtcdClusterClient Tunneled)? PeerClients { get; init; }
 
+    /// <summary>A query of a higher layer that runs in the same batch as the inspection of a member's host.</summary>
+    public Func<EtcdMember, HostQuery>? ExtraQuery { get; init; }
+
     /// <param name="members">The members whose hosts are inspected.</param>
     public async Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
     {
@@ -80,7 +83,7 @@ internal sealed class ClusterFactsReader(
             try
             {
                 limit.Token.ThrowIfCancellationRequested();
-                found[i] = await _hostReader.InspectAsync(members[i], parts, limit.Token);
+                found[i] = await _hostReader.InspectAsync(members[i], parts, ExtraQuery?.Invoke(members[i]), limit.Token);
             }
             catch (EtcdHaException e)
             {

@@ -13,9 +13,15 @@ namespace EtcdHa.Core.Engine;
 internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts, TimeProvider clock)
 {
     /// <summary>Reads the requested parts in one batch.</summary>
-    public async Task<InspectedHost> InspectAsync(EtcdMember member, FactParts parts, CancellationToken cancellationToken)
+    /// <param name="extra">A query to add to the batch. The caller reads its result from <see cref="InspectedHost.Answer"/>.</param>
+    public async Task<InspectedHost> InspectAsync(EtcdMember member, FactParts parts, HostQuery? extra, CancellationToken cancellationToken)
     {
         HostQuery<InspectedHost> query = InspectedHost.Query(topology, member, parts);
+        if (extra is not null)
+        {
+            query = query with { Needs = [.. query.Needs, extra] };
+        }
+
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         if (!parts.HasFlag(FactParts.Faults))
         {

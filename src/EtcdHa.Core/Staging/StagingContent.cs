@@ -5,26 +5,12 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Describes the contents of a staging folder.</summary>
 internal static class StagingContent
 {
-    /// <summary>Returns a summary of a staging folder's contents.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the path is not a staging folder.</exception>
-    public static EtcdStaging Of(string stagingPath)
+    public static bool HasMemberKeys(string stagingPath)
     {
-        EtcdTopology topology = TopologyStore.ReadStaged(stagingPath);
         var folder = new StagingFolder(stagingPath);
-        (EtcdMember Member, string Name)[] leaves =
-            [.. topology.Members.SelectMany(member => KubeadmCertificates.LeafNames.Select(name => (member, name)))];
-        return new EtcdStaging
-        {
-            Topology = topology,
-            StagingPath = folder.Path,
-            HasCaKey = folder.Files.Exists(folder.CaKeyPath),
-            HasMemberKeys = leaves.Any(leaf => folder.Files.Exists(folder.KeyPath(leaf.Member, leaf.Name))),
-            Snapshots = folder.Snapshots.List(),
-            NotAfter = leaves.Select(leaf => EndOf(folder.CertificatePath(leaf.Member, leaf.Name))).Min(),
-            CaNotAfter = EndOf(folder.CaCertificatePath),
-        };
-
-        DateTimeOffset? EndOf(string path) => folder.Files.ReadText(path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null;
+        return TopologyStore.ReadStaged(stagingPath).Members.Any(
+            member => KubeadmCertificates.LeafNames.Any(name => folder.Files.Exists(folder.KeyPath(member, name))));
     }
 
     /// <summary>

@@ -237,10 +237,21 @@ internal sealed class StagingFolder
     {
         RefuseHostsFolder();
         using StagingLock? held = TakeLock();
-        IEnumerable<string> keys = Files.Folders(Path).SelectMany(folder =>
-            CertificateFileNames().Where(n => n.EndsWith(".key", StringComparison.Ordinal)).Select(n => Join(folder, n)));
-        return [.. keys.Concat(keepCaKey ? [] : CaPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
+        return [.. MemberKeyPaths().Concat(keepCaKey ? [] : CaPaths(".key")).SelectMany(Files.Delete), .. Snapshots.Remove()];
     }
+
+    /// <summary>Describes the private keys and the safety snapshots that the folder has.</summary>
+    public string DescribeSecrets()
+    {
+        IReadOnlyList<string> snapshots = Snapshots.List();
+        string ca = CaPaths(".key").Any(Files.Exists) ? "the CA key" : "no CA key";
+        string names = snapshots.Count == 0 ? "" : $": {string.Join(", ", snapshots.Select(System.IO.Path.GetFileName))}";
+        return $"{ca}, {Plural.Of(MemberKeyPaths().Count(Files.Exists), "member key")} and "
+            + $"{Plural.Of(snapshots.Count, "safety snapshot")}{names}";
+    }
+
+    private IEnumerable<string> MemberKeyPaths() => Files.Folders(Path).SelectMany(
+        folder => CertificateFileNames().Where(n => n.EndsWith(".key", StringComparison.Ordinal)).Select(n => Join(folder, n)));
 
     /// <summary>
     /// Deletes EtcdHa's files from the staging folder, and then deletes the folders that became empty. Files are recognized only by their

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The type of an etcd alarm. The numeric values match etcd's API.</summary>
-public enum EtcdAlarmKind
+internal enum EtcdAlarmKind
 {
     /// <summary>A member's database has reached its quota. The cluster rejects writes until the alarm is cleared.</summary>
     NoSpace = 1,

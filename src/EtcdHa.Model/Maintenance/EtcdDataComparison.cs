@@ -9,12 +9,6 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>The topology of the cluster whose members' data was compared.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
-    /// folder.
-    /// </summary>
-    public string? StagingPath { get; init; }
-
     /// <summary>The member whose data was compared; null if the member is in etcd's member list but not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 

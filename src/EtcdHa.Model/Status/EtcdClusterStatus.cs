@@ -92,6 +92,9 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>When the cluster was queried, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
+    /// <summary>The core's facts, which the HTML report shows. The model cannot name their type.</summary>
+    internal object? Facts { get; init; }
+
     /// <summary>Returns the cluster name and the state.</summary>
     public override string ToString() => $"{Cluster}: {State}";
 }

@@ -102,6 +102,18 @@ public enum EtcdFindingId
     /// <summary>Members have <c>initial-cluster-state=new</c>, so they start an empty cluster if they lose their data.</summary>
     BootstrapEnabled,
 
+    /// <summary>A member's manifest has another image than the topology.</summary>
+    ImageDiffers,
+
+    /// <summary>The hosts have different CA certificates, kubelet versions or image digests.</summary>
+    HostsDiffer,
+
+    /// <summary>A member's file is missing, unexpected or invalid. Only Get-EtcdCluster -Detailed checks this.</summary>
+    FileInvalid,
+
+    /// <summary>Install-EtcdCluster would change the hosts. Only Get-EtcdCluster -Detailed checks this.</summary>
+    ChangesPending,
+
     /// <summary>A certificate expires within 30 days.</summary>
     CertificateExpiring,
 
@@ -116,6 +128,9 @@ public enum EtcdFindingId
 
     /// <summary>The cluster has no recent backup, or its scheduled backups fail.</summary>
     BackupMissing,
+
+    /// <summary>The cluster's newest backup on the workstation is not verified.</summary>
+    BackupUnverified,
 
     /// <summary>A host cannot copy its scheduled backups to other storage.</summary>
     BackupNotCopied,

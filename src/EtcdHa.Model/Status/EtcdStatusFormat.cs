@@ -11,4 +11,7 @@ public enum EtcdStatusFormat
 
     /// <summary>Plugin output with performance data for Nagios, Icinga and compatible systems.</summary>
     Nagios,
+
+    /// <summary>A self-contained report of one cluster, for people.</summary>
+    Html,
 }

@@ -66,7 +66,7 @@ public static class Display
         false or EtcdCheckSeverity.Error or EtcdRunOutcome.Failed or EtcdRunState.Failed
             or EtcdQuorumVerdict.Deny or EtcdServingState.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
             or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotHashCheck.Mismatch or >= EtcdCertificateState.SanMissing
-            or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or EtcdAlarmKind or >= EtcdDataState.NoMajority
+            or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or >= EtcdDataState.NoMajority
             or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed => "Error",
         EtcdCheckSeverity.Warning or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
@@ -200,20 +200,11 @@ public static class Display
     /// </summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
-    /// <inheritdoc cref="FindingAndRemedy(EtcdHostCheck)"/>
-    public static string UpdateFinding(EtcdUpgradeCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
-
     /// <summary>
     /// Formats a table cell for a member's status. The first line gives the reason for the member's state, and the second line says what
     /// the operator should do.
     /// </summary>
     public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, member.Remedy);
-
-    /// <summary>
-    /// Formats a table cell for an etcd alarm. The first line says what the alarm means, and the second line says what the operator should
-    /// do.
-    /// </summary>
-    public static string MeaningAndRemedy(EtcdAlarm alarm) => TwoLines(alarm.Meaning, alarm.Remedy);
 
     /// <summary>
     /// Formats a table cell for a decision of the quorum guard. The first line explains the decision, and the second line says what the

@@ -231,12 +231,6 @@
     <Column>IsTargetCa</Column>
     <Column>IsAccepted</Column>
   </Table>
-  <Table Type="EtcdAlarm" Wrap="true">
-    <Column>Member</Column>
-    <Column>MemberId</Column>
-    <Column Tone="true">Alarm</Column>
-    <Column Row="MeaningAndRemedy">Meaning</Column>
-  </Table>
   <Table Type="EtcdDataComparison" Wrap="true">
     <Column>Name</Column>
     <Column Tone="true">State</Column>
@@ -293,11 +287,6 @@
     <Column>Member</Column>
     <Column>Check</Column>
     <Column Row="FindingAndRemedy">Finding</Column>
-  </Table>
-  <Table Type="EtcdUpgradeCheck" Wrap="true">
-    <Column Tone="true">Severity</Column>
-    <Column>Check</Column>
-    <Column Row="UpdateFinding">Finding</Column>
   </Table>
   <Table Type="EtcdFileCheck" Group="Member" Wrap="true">
     <Column Tone="true">Passed</Column>
@@ -370,14 +359,6 @@
     <Column Align="Right">Revision</Column>
     <Column As="Bytes" Align="Right">Length</Column>
     <Column Row="PathAndFindings" LocalPath="true">Path</Column>
-  </Table>
-  <Table Type="EtcdStaging" Wrap="true">
-    <Column>HasCaKey</Column>
-    <Column>HasMemberKeys</Column>
-    <Column>SnapshotCount</Column>
-    <Column As="Date">NotAfter</Column>
-    <Column As="Date">CaNotAfter</Column>
-    <Column LocalPath="true">StagingPath</Column>
   </Table>
   <Text Type="EtcdHealthReport">$_.Lines</Text>
   <Table Type="EtcdEndpointHealth" Wrap="true">

@@ -29,7 +29,8 @@ internal static class RunningCluster
         using LabCluster cluster = new(bench);
         await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
         yield return await CountAsync("Get-EtcdCluster", "Get-EtcdCluster", 40);
-        yield return await CountAsync("a report", $"Export-EtcdReport -Path {cluster.Folder}/report.html", 60);
+        yield return await CountAsync(
+            "a report", $"Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path {cluster.Folder}/report.html", 60);
         yield return await CountAsync("a second run", SecondRun, 60);
         await cluster.ResetAsync();
 

@@ -24,7 +24,7 @@ public sealed class AboutTopicTests
     [InlineData("- One\n\n  ```\n  a  b\n  ```", "    - One\n\n          a  b")]
     [InlineData("| A | B |\n| - | - |\n| one | 1 |", "    A    B\n    -    -\n    one  1")]
     [InlineData("[SSH](../ssh.md#sudo)", "    SSH (about_Ssh)")]
-    [InlineData("[Get-EtcdAlarm](../cmdlets/Get-EtcdAlarm.md)", "    Get-EtcdAlarm")]
+    [InlineData("[Get-EtcdImage](../cmdlets/Get-EtcdImage.md)", "    Get-EtcdImage")]
     [InlineData("[Threats](../../SECURITY.md), [below](#steps)", "    Threats (SECURITY.md), below")]
     [InlineData("[etcd](https://etcd.io/)", "    etcd (https://etcd.io/)")]
     public void Markdown_becomes_plain_text(string markdown, string expected) => Assert.Equal(expected, Body(markdown));

@@ -92,7 +92,7 @@ public sealed class RealKubernetesTests
         folder.RequireNoDrift();
 
         controlPlane.Kubectl("create configmap on-the-survivor");
-        folder.Succeed("T | Compare-EtcdData");
+        folder.Succeed("T | Get-EtcdMember");
         MemberData.LoseHost(hosts[1], spare);
         folder.Succeed($"T | {Restore} -FromMember infra0 -SingleMember", timeout);
         Assert.Equal(["in-the-backup", "on-the-survivor"], ConfigMaps(controlPlane));

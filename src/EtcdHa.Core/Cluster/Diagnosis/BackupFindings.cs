@@ -15,11 +15,25 @@ internal static class BackupFindings
     /// <summary>Returns the cluster's best verified backup on the workstation since its last restore.</summary>
     public static EtcdBackup? Newest(ClusterFacts facts)
     {
-        string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
         ClusterHistory history = facts.History;
-        return facts.Backups?.Where(b => b.IsVerified && b.ClusterId is not null && b.ClusterId == id)
-            .Where(b => facts.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign)
-            .MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
+        return Own(facts).Where(b => b.IsVerified).MaxBy(b => (history.RankOf(KnownRevision.Of(b)), b.Time));
+    }
+
+    /// <summary>Returns the cluster's backups on the workstation since its last restore.</summary>
+    public static IEnumerable<EtcdBackup> Own(ClusterFacts facts)
+    {
+        string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
+        return (facts.Backups ?? []).Where(b => b.ClusterId is not null && b.ClusterId == id)
+            .Where(b => facts.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign);
+    }
+
+    public static IEnumerable<EtcdFinding> OfVerification(Advice advice)
+    {
+        if (Own(advice.Facts).MaxBy(b => b.Time) is { IsVerified: false } newest)
+        {
+            yield return advice.Finding(
+                BackupUnverified, Warning, null, $"the newest backup is not verified: {newest.Path}", TakeBackup(advice.Facts));
+        }
     }
 
     public static IEnumerable<EtcdFinding> Of(Advice advice)
@@ -44,10 +58,12 @@ internal static class BackupFindings
                 BackupMissing, Warning, null,
                 newest is null ? "the backup folders have no verified backup of this cluster" : string.Create(
                     CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC"),
-                new Proposal("Take a backup.", "Backup-EtcdCluster").When(facts.HasQuorum && !facts.View.IsCorrupt)
-                    .With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder"))),
+                TakeBackup(facts)),
         ];
     }
+
+    private static Proposal TakeBackup(ClusterFacts facts) => new Proposal("Take a backup.", "Backup-EtcdCluster")
+        .When(facts.HasQuorum && !facts.View.IsCorrupt).With("Path", (object?)facts.BackupFolder ?? new Placeholder("folder"));
 
     private static EtcdFinding OfCopy(Advice advice, EtcdBackupScheduleHost host) => advice.Finding(
         BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",

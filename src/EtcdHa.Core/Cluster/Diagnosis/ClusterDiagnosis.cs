@@ -54,6 +54,8 @@ internal static class ClusterDiagnosis
             .. CertificateFindings.OfControlPlane(advice),
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
+            .. BackupFindings.OfVerification(advice),
+            .. unfinished.Length > 0 ? [] : DriftFindings.Of(advice),
             .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];
         if (UnfinishedFindings.OfMigration(advice) is { } migration)

@@ -17,7 +17,7 @@ internal static class MemberStatuses
             .. facts.Topology.Members.Select(facts.StatusOf),
             .. facts.Quorum.Members.Where(m => m.Member is null || facts.View.Find(m.Member) != m).Select(m => Of(facts.View, null, m, "")),
         ];
-        return [.. all.Select(status => WithFindings(status, findings) with { StagingPath = facts.Staged.Path })];
+        return [.. all.Select(status => WithData(WithFindings(status, findings), facts))];
     }
 
     /// <summary>Returns the status of a member of the topology, without its findings.</summary>
@@ -84,6 +84,7 @@ internal static class MemberStatuses
                 : EtcdMemberRole.Follower,
             Lag = entry?.Health?.RaftIndex is { } index ? leads - index : null,
             Version = entry?.Health?.Version,
+            Alarms = [.. entry?.Health?.Alarms.Distinct() ?? []],
             Container = host switch
             {
                 null => EtcdContainerState.Unknown,
@@ -94,6 +95,24 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger is null ? ReasonOf(state, entry, host, log) : Advice.AsEvidence(danger.Message),
+        };
+    }
+
+    // An alarm and a comparison without a majority are findings of the whole cluster, so the member's own findings do not show them.
+    private static EtcdMemberStatus WithData(EtcdMemberStatus status, ClusterFacts facts)
+    {
+        EtcdDataComparison? comparison = facts.Comparison.FirstOrDefault(row => row.Name == status.Name);
+        List<string> reasons = [status.Reason, .. status.Alarms.Select(alarm => $"the alarm {alarm} is active")];
+        if (comparison?.State == EtcdDataState.NoMajority)
+        {
+            reasons.Add(comparison.Finding);
+        }
+
+        return status with
+        {
+            StagingPath = facts.Staged.Path,
+            Comparison = comparison,
+            Reason = string.Join("; ", reasons.Where(reason => reason.Length > 0)),
         };
     }
 

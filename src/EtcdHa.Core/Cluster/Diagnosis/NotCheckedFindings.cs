@@ -46,7 +46,7 @@ internal static class NotCheckedFindings
         {
             yield return advice.Finding(
                 CheckFailed, NotChecked, row.Name, $"the data was not compared with the other members: {row.Reason}",
-                new Proposal("Compare the members' data.", "Compare-EtcdData"));
+                new Proposal("Compare the members' data again.", "Get-EtcdMember"));
         }
 
         foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.Failure is not null))
@@ -73,6 +73,11 @@ internal static class NotCheckedFindings
         {
             yield return "the members' data was not compared, because "
                 + (facts.HasQuorum ? "different etcd versions compute different hashes" : "no quorum was found");
+        }
+
+        if (facts.DriftError is { } error)
+        {
+            yield return $"the pending changes were not determined: {error}";
         }
 
         if (facts.Topology.ControlPlaneHosts().Count == 0)

@@ -20,7 +20,7 @@ internal static class Runbooks
         MemberStopped or MemberDataUnavailable => "HostMaintenance",
         AlarmActive or DatabaseNearQuota or DiskSpaceLow => "DatabaseFullDefrag",
         CertificateExpiring or CertificateExpired or CertificateInvalid => "RenewExpiredCertificates",
-        BackupMissing => "Backup",
+        BackupMissing or BackupUnverified => "Backup",
         BackupNotCopied => "OffsiteBackup",
         _ => "CheckHealth",
     };

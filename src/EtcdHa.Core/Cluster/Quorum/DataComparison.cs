@@ -76,7 +76,7 @@ internal static class DataComparison
         }
         catch (EtcdClusterException e) when (e.Id == EtcdError.DataComparisonFailed)
         {
-            warn($"{e.Message} Run Compare-EtcdData to compare the data.");
+            warn($"{e.Message} Run Get-EtcdMember to compare the data.");
         }
     }
 
@@ -111,7 +111,7 @@ internal static class DataComparison
         foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Consistent))
         {
             warn(row.State == EtcdDataState.Unknown
-                ? $"{row.Name}: its data could not be compared with the other members' data ({row.Reason}). Run Compare-EtcdData."
+                ? $"{row.Name}: its data could not be compared with the other members' data ({row.Reason}). Run Get-EtcdMember."
                 : throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
                 {
                     Subject = view.Quorum.Topology,

@@ -50,6 +50,12 @@ internal sealed partial record ClusterFacts
     /// <summary>The backups in the folders that the operator named, of any cluster; null if no folder was named.</summary>
     public IReadOnlyList<EtcdBackup>? Backups { get; init; }
 
+    /// <summary>The changes that would make the hosts match the topology; null if no plan was made.</summary>
+    public EtcdPlan? Drift { get; init; }
+
+    /// <summary>Why <see cref="Drift"/> is null although it was requested.</summary>
+    public string? DriftError { get; init; }
+
     /// <summary>The first backup folder that the operator named.</summary>
     public string? BackupFolder { get; init; }
 

@@ -40,11 +40,16 @@ internal enum FactParts
     /// <summary>Whether etcd's log on each host shows damaged data, and the size of an unfinished restore's files.</summary>
     Restore = 1 << 11,
 
+    /// <summary>The operating system, image digest and file checks of each host, and the changes that an installation would make.</summary>
+    Drift = 1 << 12,
+
     /// <summary>Everything that a recovery depends on.</summary>
     Diagnosis = Hosts | Quorum | Comparison | UidKeys | DiskSpace | Faults | Peers,
 
     Status = Diagnosis | BackupSchedule | ControlPlane,
 
+    Detailed = Status | Kubelet | Drift,
+
     /// <summary>The parts that need an SSH login.</summary>
-    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore,
+    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore | Drift,
 }

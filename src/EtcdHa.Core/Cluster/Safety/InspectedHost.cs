@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
@@ -42,6 +43,22 @@ internal sealed partial record InspectedHost(
     public UnitState? KubeletUnit { get; init; }
 
     public KubeletFacts? Kubelet { get; init; }
+
+    public string? OperatingSystem { get; init; }
+
+    public string? Kernel { get; init; }
+
+    /// <summary>The runtime version that crictl reports. crictl does not say which runtime it has queried.</summary>
+    public string? CriVersion { get; init; }
+
+    /// <summary>The digest of the manifest's image, and the tool that reported it; null if unknown.</summary>
+    public (string Digest, string Tool)? ImageDigest { get; init; }
+
+    /// <summary>The member's files, compared with the topology and the staging folder. Empty for a read-only cluster.</summary>
+    public IReadOnlyList<EtcdFileCheck> FileChecks { get; init; } = [];
+
+    /// <summary>The image in the member's manifest; null if the host has no readable manifest.</summary>
+    public string? Image => Etcd.Manifest is { } manifest ? ManifestDifference.ImageOf(manifest) : null;
 
     /// <summary>Those of the member's <see cref="RemovalPaths"/> that exist.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];

@@ -61,7 +61,7 @@ internal static class SnapshotVerifier
         if (others > 0 && areFew)
         {
             warn($"{others} of {hashes.Length} members have different data than the snapshot and the remaining members. "
-                + "Run Compare-EtcdData to identify the members that differ.");
+                + "Run Get-EtcdMember to identify the members that differ.");
         }
 
         bool isAhead = newest?.LatestRevision < revision || newest?.CompactRevision < snapshot.CompactRevision;

@@ -29,7 +29,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     public static void RequireEmptyOrImported(string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
-        bool isImported = folder.Files.Exists(folder.TopologyPath) && !StagingContent.Of(stagingPath).HasMemberKeys;
+        bool isImported = folder.Files.Exists(folder.TopologyPath) && !StagingContent.HasMemberKeys(stagingPath);
         if (!isImported && folder.Files.Entries(folder.Path).Any())
         {
             throw new EtcdStagingException(EtcdError.StagingFolderNotEmpty, folder.Path);

@@ -29,11 +29,14 @@ internal abstract class HostComponent
         HostSession session, MemberTarget target, IReadOnlyList<HostComponent> components, HostAnswer? known,
         CancellationToken cancellationToken)
     {
-        string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
-        MemberFacts facts =
-            await MemberFacts.AtAsync(session, target, components.SelectMany(c => c.Queries(target)), texts, cancellationToken, known);
+        MemberFacts facts = await MemberFacts.AtAsync(
+            session, target, components.SelectMany(c => c.Queries(target)), TextPaths(target), cancellationToken, known);
         return components is [StaticPodComponent pod] ? await pod.WithGeneratedManifestAsync(session, facts, cancellationToken) : facts;
     }
+
+    /// <summary>Returns the files whose differences a plan shows.</summary>
+    public static string[] TextPaths(MemberTarget target)
+        => [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
 
     /// <summary>Inspects a host for all components, in one SSH round trip.</summary>
     public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)

@@ -7,13 +7,14 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// </summary>
 /// <param name="keepRevisions">The number of revisions to keep when compacting a database that has reached its quota. Null skips compaction
 /// and defragmentation.</param>
-internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRevisions) : Procedure<IReadOnlyList<EtcdAlarm>>(context)
+internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRevisions)
+    : Procedure<IReadOnlyList<RaisedAlarm>>(context)
 {
     public override bool WritesStagingFolder => false;
 
     private ClusterAlarms Alarms => new(Context, QuorumGuard);
 
-    protected override ProcedurePlan Plan(IReadOnlyList<EtcdAlarm> state)
+    protected override ProcedurePlan Plan(IReadOnlyList<RaisedAlarm> state)
     {
         bool freesSpace = keepRevisions is not null && state.Any(alarm => alarm.Alarm == EtcdAlarmKind.NoSpace);
         Phase defragment =
@@ -39,7 +40,7 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
 
         Phase Disarm(EtcdAlarmKind kind, string check)
         {
-            EtcdAlarm[] raised = [.. state.Where(alarm => alarm.Alarm == kind)];
+            RaisedAlarm[] raised = [.. state.Where(alarm => alarm.Alarm == kind)];
             return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify that etcd accepts writes")
             {
                 Pending = raised.Length == 0 ? [] : Change.OnCluster($"disarm {kind}"),
@@ -48,6 +49,6 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
         }
     }
 
-    protected override async Task<IReadOnlyList<EtcdAlarm>> ObserveAsync(CancellationToken cancellationToken)
+    protected override async Task<IReadOnlyList<RaisedAlarm>> ObserveAsync(CancellationToken cancellationToken)
         => await ClusterAlarms.ListAsync(Context.Etcd, await Context.ObserveAsync([], cancellationToken), cancellationToken);
 }

@@ -14,7 +14,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     /// <summary>Returns the cluster's active alarms.</summary>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>: the request for
     /// the alarms failed.</exception>
-    public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
+    public static async Task<IReadOnlyList<RaisedAlarm>> ListAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdTopology topology = view.Quorum.Topology;
@@ -22,13 +22,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
             await health.CallAsync(topology, EndpointOf(view), EtcdMaintenance.Alarms, cancellationToken);
         return
         [
-            .. raised.Select(alarm => new EtcdAlarm
-            {
-                Topology = topology,
-                Member = view.Quorum.Members.FirstOrDefault(m => m.Id == alarm.MemberId)?.Member,
-                MemberId = alarm.MemberId,
-                Alarm = alarm.Alarm,
-            }),
+            .. raised.Select(alarm => new RaisedAlarm(
+                view.Quorum.Members.FirstOrDefault(m => m.Id == alarm.MemberId)?.Member, alarm.MemberId, alarm.Alarm)),
         ];
     }
 
@@ -39,11 +34,11 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     /// <exception cref="EtcdClusterException">If the verification fails, no alarm is disarmed, and the error is <c>DataInconsistent</c>,
     /// <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c> or <c>DatabaseSizeUnknown</c>. If a later step fails, the error is
     /// <c>AlarmDisarmFailed</c> or <c>ClusterNotWritable</c>.</exception>
-    public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
+    public async Task ClearAsync(IReadOnlyList<RaisedAlarm> alarms, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
         await RequireCauseResolvedAsync(alarms[0].Alarm, view, cancellationToken);
-        foreach (EtcdAlarm alarm in alarms)
+        foreach (RaisedAlarm alarm in alarms)
         {
             await context.Etcd.CallAsync(
                 context.Topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
@@ -81,7 +76,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     // the alarm again until the next write.
     private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
+        IReadOnlyList<RaisedAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
         if (left.Count == 0)
         {
             await context.Etcd.CallAsync(context.Topology, EndpointOf(view), EtcdMaintenance.Write, cancellationToken);
@@ -91,7 +86,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
         {
             string why = $"{again} was raised again{await DescribeLargestPrefixesAsync(view, cancellationToken)}";
-            throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, why) { Subject = again };
+            throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, why) { Subject = context.Topology };
         }
     }
 

@@ -210,7 +210,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
-        EtcdAlarm[] corrupt =
+        RaisedAlarm[] corrupt =
             [.. (await ClusterAlarms.ListAsync(context.Etcd, view, cancellationToken)).Where(a => a.Alarm == EtcdAlarmKind.Corrupt)];
         if (corrupt.Length > 0)
         {

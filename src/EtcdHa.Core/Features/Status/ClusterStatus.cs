@@ -33,6 +33,7 @@ internal static class ClusterStatus
             Problems = Describe(findings.Where(f => f.IsProblem)),
             Notes = Describe(findings.Where(f => !f.IsProblem).Select(WithAction)),
             Time = facts.Now,
+            Facts = facts,
         };
     }
 

@@ -56,10 +56,13 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         EtcdRoute route = topology.ThroughSsh ? EtcdRoute.Ssh : options.Route;
         await using EtcdClusterClient etcd = NewClient(route);
         await using EtcdClusterClient tunneled = NewClient(EtcdRoute.Ssh);
+        DriftReader? drift = options.Parts.HasFlag(FactParts.Drift) ? new(new(topology, stagingPath, hosts, etcd) { Clock = clock }) : null;
         ClusterFactsReader reader = new(topology, stagingPath, hosts, etcd, clock)
         {
             Limits = options.Limits,
+            ThrottleLimit = options.ThrottleLimit ?? topology.Members.Count,
             PeerClients = (etcd, tunneled),
+            ExtraQuery = drift is null ? null : drift.QueryOf,
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Limits.Cluster * 0.9);
@@ -82,6 +85,11 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         if (options.Parts.HasFlag(FactParts.ControlPlane) && facts.HasQuorum && topology.ManagedBy == EtcdManager.EtcdHa)
         {
             facts = facts with { KubeadmConfig = await KubeadmConfigStatus.CheckAsync(topology, ssh, options.Limits.Member, limit.Token) };
+        }
+
+        if (drift is not null)
+        {
+            facts = await drift.CompleteAsync(facts, limit.Token);
         }
 
         bool mayNeedRestore = facts.DataLoss is not null || (!facts.HasQuorum && facts.OwnHosts.Any());

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status.Html;
 
 namespace EtcdHa.Core.Features.Status;
@@ -9,13 +10,16 @@ internal static class ReportHtml
     private static readonly Markup Style = new(ReportResource.Read("report.css"));
 
     /// <summary>Returns the report as an HTML page, with LF line endings.</summary>
-    public static string Write(ClusterReport report)
+    /// <param name="author">Who creates the report, and where, such as "ada on ws1".</param>
+    public static string Write(EtcdClusterStatus status, string author, string moduleVersion)
     {
+        var facts = (ClusterFacts)status.Facts!;
         Markup[] sections =
         [
-            SummarySection.Write(report), MembersSection.Write(report), BackupsSection.Write(report), PlanSection.Write(report),
-            CertificatesSection.Write(report), ControlPlaneSection.Write(report), ClusterSection.Write(report),
-            FilesSection.Write(report), AboutSection.Write(report),
+            SummarySection.Write(status, facts, $"by {author} with EtcdHa {moduleVersion}"), MembersSection.Write(facts),
+            BackupsSection.Write(facts), PlanSection.Write(facts.Drift), CertificatesSection.Write(facts),
+            ControlPlaneSection.Write(facts.ControlPlane), ClusterSection.Write(facts.Topology), FilesSection.Write(facts),
+            AboutSection.Write(),
         ];
         return Markup.Of($"""
             <!DOCTYPE html>
@@ -24,9 +28,9 @@ internal static class ReportHtml
             <meta charset="utf-8"/>
             <meta name="viewport" content="width=device-width, initial-scale=1"/>
             <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'"/>
-            <meta name="generator" content="EtcdHa {report.Origin.ModuleVersion}"/>
+            <meta name="generator" content="EtcdHa {moduleVersion}"/>
             <meta name="color-scheme" content="light dark"/>
-            <title>etcd cluster {report.Cluster.Name}, {ReportText.Day(report.Origin.CreatedAt)}</title>
+            <title>etcd cluster {status.Cluster}, {ReportText.Day(status.Time)}</title>
             <style>
             {Style}</style>
             </head>

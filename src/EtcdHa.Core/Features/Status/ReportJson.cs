@@ -3,20 +3,15 @@ using System.Text.Json.Serialization;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Writes a report as JSON. The output is deterministic, and <see cref="Schema"/> describes it.</summary>
+/// <summary>Writes a status as deterministic JSON.</summary>
 internal static class ReportJson
 {
-    private const string SchemaResource = "etcd-report.schema.json";
-
     private static readonly JsonSerializerOptions Options = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         WriteIndented = true,
         Converters = { new JsonStringEnumConverter(), new UtcSeconds() },
     };
-
-    /// <summary>The JSON Schema of a report.</summary>
-    public static string Schema { get; } = ReportResource.Read(SchemaResource);
 
     /// <summary>
     /// Returns a report as JSON text, with LF line endings and a final newline. Characters that are special in HTML are escaped, so that

@@ -32,9 +32,4 @@ internal static class ReportText
         >= 48 => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h ({hours / 24:0.#} days)"),
         _ => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h"),
     };
-
-    /// <summary>Converts a duration to seconds, rounded to four decimal places.</summary>
-    public static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 4);
-
-    public static string? NullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

@@ -21,6 +21,9 @@ internal sealed record StatusOptions
 
     public EtcdRoute Route { get; init; }
 
+    /// <summary>The maximum number of hosts to inspect at the same time; null for all.</summary>
+    public int? ThrottleLimit { get; init; }
+
     /// <summary>Whether to ignore the hosts' locks, because the command that asks for the diagnosis may hold them itself.</summary>
     public bool IgnoresLocks { get; init; }
 

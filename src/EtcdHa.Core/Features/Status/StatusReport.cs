@@ -7,9 +7,10 @@ namespace EtcdHa.Core.Features.Status;
 internal static class StatusReport
 {
     /// <summary>
-    /// Formats the status of clusters as JSON, Prometheus metrics or Nagios output. Returns the text, without a final newline, and the exit
-    /// code that a monitoring plugin should use.
+    /// Formats the status of clusters in one of the export formats. Returns the text, without a final newline, and the exit code that a
+    /// monitoring plugin should use.
     /// </summary>
+    /// <exception cref="EtcdTopologyException"><c>SingleClusterRequired</c>: an HTML report needs exactly one cluster.</exception>
     public static (string Text, int ExitCode) For(EtcdStatusFormat format, IEnumerable<EtcdClusterStatus> clusters)
     {
         EtcdClusterStatus[] sorted = Sorted(clusters);
@@ -17,6 +18,7 @@ internal static class StatusReport
         {
             EtcdStatusFormat.Json => Json(sorted),
             EtcdStatusFormat.Prometheus => string.Join('\n', StatusMetrics.Lines(sorted)),
+            EtcdStatusFormat.Html => Html(sorted),
             _ => string.Join('\n', Nagios(sorted)),
         }, ExitCode(sorted));
     }
@@ -52,6 +54,17 @@ internal static class StatusReport
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
             : clusters.Any(s => s.State != EtcdClusterState.Ok) ? 1
             : 0;
+
+    private static string Html(EtcdClusterStatus[] clusters)
+    {
+        if (clusters is not [var only])
+        {
+            throw new EtcdTopologyException(EtcdError.SingleClusterRequired, clusters.Length);
+        }
+
+        string version = typeof(StatusReport).Assembly.GetName().Version!.ToString(3);
+        return ReportHtml.Write(only, $"{Environment.UserName} on {Environment.MachineName}", version).TrimEnd();
+    }
 
     private static string Json(EtcdClusterStatus[] clusters) => ReportJson.Write(new
     {

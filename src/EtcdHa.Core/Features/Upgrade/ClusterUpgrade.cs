@@ -138,7 +138,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>Runs all pre-upgrade checks, and returns one result per check.</summary>
-    public async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckAsync(
+    public async Task<IReadOnlyList<UpgradeCheck>> CheckAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
@@ -179,7 +179,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
-    public IEnumerable<EtcdUpgradeCheck> Evaluate()
+    public IEnumerable<UpgradeCheck> Evaluate()
     {
         // Find the unhealthy members whose manifest specifies an unexpected etcd version, which an interrupted upgrade can leave behind.
         // Only two versions are expected: the oldest version that is running in the cluster, and the version that this upgrade installs
@@ -197,48 +197,48 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
         ];
         yield return problems.Length == 0 && left.Length == 0
-                ? Row(EtcdUpgradeCheckKind.Health, "all members are healthy, and no alarm is active")
+                ? Row(UpgradeCheckKind.Health, "all members are healthy, and no alarm is active")
             : problems.Length == 0
                 ? Row(
-                    EtcdUpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
+                    UpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
                     $"The unhealthy member is updated to etcd {Next} first. After that member is healthy, the other members are updated.")
             : Row(
-                EtcdUpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
+                UpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
                 "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
-                EtcdUpgradeCheckKind.UpgradePath,
+                UpgradeCheckKind.UpgradePath,
                 _oldest is null ? "no member reports its etcd version" : $"{desired.ImageTag} is not a version",
                 EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }
 
         yield return Row(
-            EtcdUpgradeCheckKind.Version, Versions(view),
+            UpgradeCheckKind.Version, Versions(view),
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return RollbackRemedy(version) is { } remedy
             ? Row(
-                EtcdUpgradeCheckKind.UpgradePath,
+                UpgradeCheckKind.UpgradePath,
                 $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
-                EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+                UpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
         if (Now.ImageDigest is not null && desired.ImageDigest is null)
         {
             yield return Row(
-                EtcdUpgradeCheckKind.Image, $"the current image is pinned by a digest, but {EtcdImage.For(desired)} is not",
+                UpgradeCheckKind.Image, $"the current image is pinned by a digest, but {EtcdImage.For(desired)} is not",
                 EtcdCheckSeverity.Warning, "After the upgrade, add the new digest to the topology's image, and run Install-EtcdCluster.");
         }
 
         string[] advisories = [.. EtcdAdvisories.Of(version)];
-        yield return advisories.Length == 0 ? Row(EtcdUpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
-            : Row(EtcdUpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
+        yield return advisories.Length == 0 ? Row(UpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
+            : Row(UpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
         if (version > _oldest)
         {
             yield return Row(
-                EtcdUpgradeCheckKind.Rollback,
+                UpgradeCheckKind.Rollback,
                 version.Minor == _oldest.Minor
                     ? $"you can roll back at any time with Update-EtcdCluster -EtcdVersion {_oldest}, "
                         + $"because every etcd {version.ToString(2)} can read the data"
@@ -327,10 +327,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     // Runs the pre-upgrade checks that have to send additional requests to etcd.
-    private async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
-        List<EtcdUpgradeCheck> rows = [];
+        List<UpgradeCheck> rows = [];
         if (view.Endpoint is not { } endpoint)
         {
             return rows;
@@ -338,20 +338,20 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
         if (minors.Any(m => m < 5) && minors.Any(m => m >= 5))
         {
-            rows.Add(await QueryAsync(EtcdUpgradeCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
+            rows.Add(await QueryAsync(UpgradeCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
                 ? Row(
-                    EtcdUpgradeCheckKind.Authentication,
+                    UpgradeCheckKind.Authentication,
                     "authentication is enabled, but a cluster that mixes etcd 3.4 and 3.5 does not support authentication",
                     EtcdCheckSeverity.Error,
                     "Run 'etcdctl auth disable' first. When all members run the new version, run 'etcdctl auth enable'.")
-                : Row(EtcdUpgradeCheckKind.Authentication, "authentication is disabled")));
+                : Row(UpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 
         if (DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
         {
             string target = VersionOf(desired)!.ToString(2);
-            rows.Add(await QueryAsync(EtcdUpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
-                EtcdUpgradeCheckKind.Rollback,
+            rows.Add(await QueryAsync(UpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
+                UpgradeCheckKind.Rollback,
                 $"Update-EtcdCluster -Undo can roll back this downgrade while at least one member does not run etcd {target} yet "
                 + "(see -HoldLast); once all members are downgraded, only a new upgrade can restore the newer version",
                 EtcdCheckSeverity.Information)));
@@ -359,7 +359,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
         return rows;
 
-        async Task<EtcdUpgradeCheck> QueryAsync(EtcdUpgradeCheckKind kind, EtcdCall<bool> call, Func<bool, EtcdUpgradeCheck> row)
+        async Task<UpgradeCheck> QueryAsync(UpgradeCheckKind kind, EtcdCall<bool> call, Func<bool, UpgradeCheck> row)
         {
             try
             {
@@ -372,7 +372,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    private EtcdUpgradeCheck CheckArguments()
+    private UpgradeCheck CheckArguments()
     {
         string[] renamed =
         [
@@ -388,11 +388,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
         catch (EtcdTopologyException e)
         {
-            return Row(EtcdUpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+            return Row(UpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
         }
 
-        return renamed.Length == 0 ? Row(EtcdUpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
-            : Row(EtcdUpgradeCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
+        return renamed.Length == 0 ? Row(UpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
+            : Row(UpgradeCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
     }
 
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
@@ -420,7 +420,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. lacking];
     }
 
-    private EtcdUpgradeCheck CheckImages(string[][] lacking)
+    private UpgradeCheck CheckImages(string[][] lacking)
     {
         (EtcdMember Member, string[] Images)[] hosts = [.. Now.Members.Zip(lacking).Where(h => h.Second.Length > 0)];
         string[] silent = [.. hosts.Where(h => h.Images is [""]).Select(h => h.Member.Name)];
@@ -428,11 +428,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(g => $"{g.Key} ({string.Join(", ", g.Select(h => h.Member))})");
         return silent.Length > 0
                 ? Row(
-                    EtcdUpgradeCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
+                    UpgradeCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
                     "Run Test-EtcdHost to find the cause.")
             : hosts.Length == 0
-                ? Row(EtcdUpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
-            : Row(EtcdUpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
+                ? Row(UpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
+            : Row(UpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
     }
 
     private HostQuery<IReadOnlyList<CheckResult>> DiskSpace(EtcdMember member)
@@ -443,7 +443,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return new("", answer => [.. check.Evaluate(subject, answer)]) { Needs = [check.Query(subject)] };
     }
 
-    private EtcdUpgradeCheck CheckDisks(IReadOnlyList<CheckResult>?[] disks)
+    private UpgradeCheck CheckDisks(IReadOnlyList<CheckResult>?[] disks)
     {
         (EtcdMember Member, CheckResult Result)[] found =
         [
@@ -451,20 +451,13 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 .SelectMany(d => d.Second, (d, result) => (d.First, result))
                 .Where(d => d.result.Severity > EtcdCheckSeverity.Information),
         ];
-        return found.Length == 0 ? Row(EtcdUpgradeCheckKind.DiskSpace, "all hosts have enough free space")
+        return found.Length == 0 ? Row(UpgradeCheckKind.DiskSpace, "all hosts have enough free space")
             : Row(
-                EtcdUpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
+                UpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
                 found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy);
     }
 
-    private EtcdUpgradeCheck Row(
-        EtcdUpgradeCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "") => new()
-        {
-            Topology = Now,
-            StagingPath = stagingPath,
-            Check = check,
-            Severity = severity,
-            Finding = finding,
-            Remedy = remedy,
-        };
+    private static UpgradeCheck Row(
+        UpgradeCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "")
+        => new(check, severity, finding, remedy);
 }

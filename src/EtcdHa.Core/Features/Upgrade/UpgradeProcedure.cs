@@ -249,9 +249,15 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             };
     }
 
-    private void Require(IReadOnlyList<EtcdUpgradeCheck> checks)
+    private void Require(IReadOnlyList<UpgradeCheck> checks)
     {
-        foreach (EtcdUpgradeCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
+        // -WhatIf shows the other checks too, even if one of them refuses the upgrade before there is a plan.
+        foreach (UpgradeCheck check in checks.Where(c => Context.Settings.IsDryRun && c.Severity < EtcdCheckSeverity.Warning))
+        {
+            Context.Events.Notice($"{check.Check}: {check.Finding}");
+        }
+
+        foreach (UpgradeCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
         {
             Context.Events.Warning($"{check.Finding.TrimEnd('.')}. {check.Remedy}");
         }
@@ -260,7 +266,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             string findings = string.Join("; ", errors.Select(e => e.Finding.TrimEnd('.')));
             string remedies = string.Join(" ", errors.Select(e => e.Remedy));
-            throw new EtcdClusterException(EtcdError.UpgradeRefused, Topology, findings, remedies) { Subject = errors };
+            throw new EtcdClusterException(EtcdError.UpgradeRefused, Topology, findings, remedies) { Subject = Topology };
         }
     }
 

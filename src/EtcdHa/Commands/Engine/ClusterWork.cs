@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
@@ -227,23 +226,6 @@ internal sealed class ClusterWork(
     /// </summary>
     public Task BeginChangesAsync() => (pipeline as ClusterPipeline)?.BeginChangesAsync() ?? Task.CompletedTask;
 
-    /// <summary>Returns the active alarms.</summary>
-    public async Task<IReadOnlyList<EtcdAlarm>> AlarmsAsync(CancellationToken cancellationToken)
-    {
-        ClusterView view = await Context.ObserveAsync([], cancellationToken);
-        return [.. (await ClusterAlarms.ListAsync(Etcd, view, cancellationToken)).Select(a => a with { StagingPath = stagingPath })];
-    }
-
-    /// <summary>Compares the members' data hashes.</summary>
-    public async Task<IReadOnlyList<EtcdDataComparison>> CompareDataAsync(CancellationToken cancellationToken)
-    {
-        ClusterView view = await Context.ObserveAsync([], cancellationToken);
-        return
-        [
-            .. (await DataComparison.CompareAsync(Etcd, view, cancellationToken)).Select(row => row with { StagingPath = stagingPath }),
-        ];
-    }
-
     public async ValueTask DisposeAsync()
     {
         lock (_progress)
@@ -270,6 +252,10 @@ internal sealed class ClusterWork(
     /// <summary>Collects the facts for the diagnosis of the cluster. Changes nothing.</summary>
     public Task<ClusterFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
         => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken);
+
+    /// <summary>Queries the status of the cluster. If the query fails, the status gives the reason.</summary>
+    public Task<EtcdClusterStatus> ReadStatusAsync(StatusOptions options, CancellationToken cancellationToken)
+        => Reader(options).ReadAsync(topology, stagingPath, cancellationToken);
 
     private ClusterStatusReader Reader(StatusOptions options) => new(connector, targets, options, TimeProvider.System);
 

@@ -14,7 +14,7 @@ namespace EtcdHa.Commands;
 /// damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If
 /// a member is down but still has its data, start the member instead of repairing it.</para>
 /// <para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of
-/// the majority (see Compare-EtcdData). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</para>
+/// the majority (see Get-EtcdMember). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</para>
 /// <para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The
 /// snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair
 /// without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging

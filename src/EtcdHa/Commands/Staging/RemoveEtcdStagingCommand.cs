@@ -18,6 +18,11 @@ namespace EtcdHa.Commands;
 /// EtcdHa did not write are kept.</para>
 /// </remarks>
 /// <example>
+/// <summary>See which secrets a staging folder has</summary>
+/// <code>Remove-EtcdStaging ./etcd-staging -WhatIf</code>
+/// <para>Shows whether the folder has the CA key, the number of member keys, and the names of the snapshots. Removes nothing.</para>
+/// </example>
+/// <example>
 /// <summary>Remove all private keys</summary>
 /// <code>Remove-EtcdStaging ./etcd-staging</code>
 /// <para>Prompts for confirmation, then removes all private keys.</para>
@@ -86,9 +91,10 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
                 // Report an error if the staging folder does not exist. Without an error, a user who mistyped the path would believe that
                 // the private keys had been removed.
                 FilePaths.Existing(this, given, literal: true);
-                if (this.ConfirmChange(path, effect))
+                var folder = new StagingFolder(path);
+                if (this.ConfirmChange(path, $"{effect}. The folder has {folder.DescribeSecrets()}"))
                 {
-                    Remove(new StagingFolder(path));
+                    Remove(folder);
                 }
             });
         }

@@ -5,7 +5,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Exports the status of clusters for monitoring, as JSON, Prometheus metrics, or Nagios plugin output.</summary>
+/// <summary>Exports the status of clusters as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
 /// replaced atomically.</para>
@@ -26,6 +26,10 @@ namespace EtcdHa.Commands;
 /// <para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest
 /// fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If
 /// there are several clusters, one more line follows for each cluster that is not Ok.</para>
+/// <para>The HTML report covers one cluster, and is a self-contained page that works offline. It starts with a summary: whether the cluster
+/// is healthy, what needs attention, and which certificate expires first. It then shows the members, hosts, backups, pending changes,
+/// certificates, topology and files. For a complete report, use Get-EtcdCluster -Detailed. The report contains no secrets: private keys
+/// appear only as hashes, extra environment variables only by name, and passwords in etcd's extra arguments are omitted.</para>
 /// <para>See about_EtcdHa_UnattendedJobs.</para>
 /// </remarks>
 /// <example>
@@ -48,6 +52,11 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Json | ConvertFrom-Json</code>
 /// <para>The output always has the same keys, even if values are unknown.</para>
 /// </example>
+/// <example>
+/// <summary>Create a report for a ticket or an audit</summary>
+/// <code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path ./report.html</code>
+/// <para>Writes one HTML page.</para>
+/// </example>
 [Cmdlet(VerbsData.Export, "EtcdStatus", SupportsShouldProcess = true)]
 [OutputType(typeof(string), typeof(FileInfo))]
 public sealed class ExportEtcdStatusCommand : PSCmdlet
@@ -58,7 +67,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdClusterStatus[] InputObject { get; set; } = [];
 
-    /// <summary>The output format: Json, Prometheus or Nagios.</summary>
+    /// <summary>The output format: Json, Prometheus, Nagios or Html.</summary>
     [Parameter(Mandatory = true)]
     public EtcdStatusFormat Format { get; set; }
 
@@ -74,7 +83,9 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     protected override void ProcessRecord() => _clusters.AddRange(InputObject);
 
     /// <inheritdoc/>
-    protected override void EndProcessing()
+    protected override void EndProcessing() => this.Require(Path, Export);
+
+    private void Export()
     {
         (string text, int exitCode) = StatusReport.For(Format, _clusters);
         if (Path is null)
@@ -87,19 +98,16 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
             return;
         }
 
-        this.Require(Path, () =>
+        string file = FilePaths.New(this, Path);
+        if (!this.ConfirmChange(file, "Write the status"))
         {
-            string file = FilePaths.New(this, Path);
-            if (!this.ConfirmChange(file, "Write the status"))
-            {
-                return;
-            }
+            return;
+        }
 
-            WorkstationFile.WriteAtomically(file, text + "\n");
-            if (PassThru)
-            {
-                FilePaths.Write(this, file);
-            }
-        });
+        WorkstationFile.WriteAtomically(file, text + "\n");
+        if (PassThru)
+        {
+            FilePaths.Write(this, file);
+        }
     }
 }

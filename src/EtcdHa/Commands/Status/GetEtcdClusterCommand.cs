@@ -1,4 +1,10 @@
-using EtcdHa.Async;
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Errors;
+using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -15,13 +21,15 @@ namespace EtcdHa.Commands;
 /// have the same data. Over SSH, it checks each host's free disk space, data files, certificates and keys, kubelet, dangerous etcd
 /// flags and unfinished operations, and whether the followers can reach each other. It also checks the scheduled backups and the API
 /// servers' client certificates, if the topology has them. A check that was skipped or has failed is listed with the reason.</para>
+/// <para>With -Detailed, the cmdlet also compares each host's files with the topology, determines the pending changes, and compares the
+/// kubelet versions and image digests of the hosts. Pipe that result to Export-EtcdStatus -Format Html for a report.</para>
 /// <para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A
 /// command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose
 /// Condition is true, and then run the cmdlet again.</para>
 /// <para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's
 /// host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts.
-/// If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology
-/// cannot be read, the cmdlet writes a non-terminating error.</para>
+/// If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the queries of other clusters. If a
+/// topology cannot be read, the cmdlet writes a non-terminating error.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -47,10 +55,105 @@ namespace EtcdHa.Commands;
 /// <para>The output also includes clusters that have no backup at all. Their VerifiedBackup property is empty, and PowerShell treats an
 /// empty value as less than any date.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdCluster")]
+[Cmdlet(VerbsCommon.Get, "EtcdCluster", DefaultParameterSetName = Usual)]
 [OutputType(typeof(EtcdClusterStatus))]
-public sealed class GetEtcdClusterCommand : ClusterStatusCommand
+public sealed class GetEtcdClusterCommand : ClusterCommand
 {
-    private protected override Task ProcessAsync(IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
-        => QueryAsync(members, status => pipeline.WriteObject(status), pipeline, cancellationToken);
+    private const string Usual = "Status";
+
+    private readonly List<string> _backupFolders = [];
+    private List<EtcdBackup>? _backups;
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always queries the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
+    /// <summary>
+    /// The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost.
+    /// Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.
+    /// </summary>
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    public string[] BackupPath { get; set; } = [];
+
+    /// <summary>
+    /// Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ThroughSsh { get; set; }
+
+    /// <summary>
+    /// Queries only etcd, and does not inspect the hosts over SSH. Disk space, certificate files, settings, unfinished operations,
+    /// scheduled backups and the control plane are then listed as not checked.
+    /// </summary>
+    [Parameter(ParameterSetName = Usual)]
+    public SwitchParameter SkipHostCheck { get; set; }
+
+    /// <summary>
+    /// Also checks each host's files, pending changes, kubelet version and image digest. The HTML report of Export-EtcdStatus shows them.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = nameof(Detailed))]
+    public SwitchParameter Detailed { get; set; }
+
+    /// <summary>
+    /// How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a
+    /// duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a
+    /// passphrase prompt counts toward the timeout.
+    /// </summary>
+    [Parameter, Duration(1, 3600), PSDefaultValue(Help = "20 seconds, or 60 seconds with -Detailed")]
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>The maximum number of clusters to query in parallel. Results keep the order of the pipeline.</summary>
+    [Parameter, ValidateRange(1, 256)]
+    public override int ClusterThrottleLimit { get; set; } = 32;
+
+    /// <summary>Hides the inherited parameter, because a cluster that cannot be queried is a result and not a failure.</summary>
+    public override int? FailureLimit { get; set; }
+
+    private protected override string Activity => "Querying clusters";
+    private protected override StagingUse Staging => StagingUse.None;
+    private protected override bool ContinuesOnError => true;
+
+    private protected override void Begin()
+    {
+        if (Detailed && !MyInvocation.BoundParameters.ContainsKey(nameof(Timeout)))
+        {
+            Timeout = TimeSpan.FromSeconds(60);
+        }
+
+        foreach (string path in BackupPath)
+        {
+            this.Attempt(path, () => _backupFolders.AddRange(FilePaths.Existing(this, path, literal: false)));
+        }
+    }
+
+    // The folders are read at the first input, because an earlier cmdlet in the pipeline may write a backup.
+    private protected override void Collect()
+    {
+        if (_backups is not null)
+        {
+            return;
+        }
+
+        _backups = [];
+        foreach (string folder in _backupFolders)
+        {
+            this.Attempt(folder, () => _backups.AddRange(BackupFiles.FindIn(folder)));
+        }
+    }
+
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        FactParts parts = Detailed ? FactParts.Detailed : FactParts.Status;
+        StatusOptions options = new()
+        {
+            Limits = FactLimits.Within(Timeout),
+            ThrottleLimit = ThrottleLimit,
+            Route = ThroughSsh ? EtcdRoute.Ssh : EtcdRoute.Direct,
+            Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
+            Backups = BackupPath.Length > 0 ? _backups : null,
+            BackupFolder = _backupFolders.Find(Directory.Exists),
+            Snapshots =
+                [.. _backups!.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
+        };
+        cluster.Pipeline.WriteObject(await cluster.ReadStatusAsync(options, cancellationToken));
+    }
 }

@@ -8,6 +8,10 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet combines etcd's member list with information from the hosts. The state of a member shows whether the member has never
 /// started, fails at every start, is down, or has lost its data. The state also identifies learners that are waiting for promotion. A
 /// member is listed even if it is missing from etcd's member list or from the topology.</para>
+/// <para>The Alarms property has the active alarms. The Consistency property shows whether the member has the same data as the majority:
+/// the cmdlet compares the members' hashes of all keys at the same revision. A member with inconsistent data still responds normally. If no
+/// hash is shared by a majority, the value is NoMajority, and the cmdlet cannot tell which data is correct. The Reason column shows alarms
+/// and inconsistent data.</para>
 /// <para>Pipe the output to Format-List * to see more properties, such as the IDs, the peer URLs and the etcd container. These properties
 /// also show whether the etcd data on the host belongs to the member. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
@@ -20,6 +24,11 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Repair a member that has lost its data</summary>
 /// <code>$topology | Get-EtcdMember | Where-Object State -EQ DataLost | Repair-EtcdMember</code>
+/// <para>Prompts for confirmation before the repair.</para>
+/// </example>
+/// <example>
+/// <summary>Repair a member whose data differs from the majority's</summary>
+/// <code>$topology | Get-EtcdMember | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember</code>
 /// <para>Prompts for confirmation before the repair.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdMember")]

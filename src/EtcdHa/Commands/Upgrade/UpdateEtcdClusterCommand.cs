@@ -9,8 +9,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Upgrades or downgrades etcd one member at a time, or performs a rollback of an unfinished upgrade (-Undo).</summary>
 /// <remarks>
-/// <para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the required container
-/// images on every host and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster.</para>
+/// <para>The cmdlet first checks the upgrade path, member health, container images and free disk space, and changes nothing if a check
+/// fails. It warns about known problems of the target version. With -WhatIf, the cmdlet shows every check and the plan, including the etcd
+/// arguments that the target version renames, and how long a rollback is possible.</para>
+/// <para>The cmdlet then pulls the required container images on every host and saves a verified etcd snapshot in the staging folder. The
+/// snapshot contains every secret of the cluster.</para>
 /// <para>The cluster stays available during the upgrade. Before it restarts a member, the cmdlet waits until the cluster has been healthy
 /// for 5 seconds. The leader is restarted last, after it has transferred the leadership to another member.</para>
 /// <para>If a member does not start with the new version, the cmdlet restores that member's old manifest and stops the upgrade. The
@@ -58,8 +61,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Preview the upgrade for a new Kubernetes version</summary>
 /// <code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</code>
-/// <para>Shows the planned upgrade and changes nothing. The target is the etcd version and the manifest that kubeadm uses for Kubernetes
-/// v1.36.3.</para>
+/// <para>Shows the checks, the upgrade path and the plan, and changes nothing. The target is the etcd version and the manifest that kubeadm
+/// uses for Kubernetes v1.36.3.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
@@ -69,8 +72,11 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     private const string OfKubernetes = "KubernetesVersion";
     private const string OfEtcd = "EtcdVersion";
 
+    // An etcd version, such as 3.5.30, or an image tag, such as 3.5.30-0.
+    private const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
+
     /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(TestEtcdUpgradeCommand.VersionPattern)]
+    [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(VersionPattern)]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? EtcdVersion { get; set; }
 

@@ -33,7 +33,7 @@ public sealed class EtcdMaintenanceTests
                 }
             });
             Assert.Contains("database space exceeded", full.Message, StringComparison.Ordinal);
-            IReadOnlyList<EtcdAlarm> raised = await ListAsync(health, quorumGuard);
+            IReadOnlyList<RaisedAlarm> raised = await ListAsync(health, quorumGuard);
             Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.NoSpace, alarm.Alarm));
             Assert.All(raised, alarm => Assert.NotNull(alarm.Member));
 
@@ -110,7 +110,7 @@ public sealed class EtcdMaintenanceTests
             Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
 
             await cluster.CorruptAsync(1, new string('a', 100), new string('b', 100));
-            IReadOnlyList<EtcdAlarm> raised;
+            IReadOnlyList<RaisedAlarm> raised;
             do
             {
                 await Task.Delay(200, Token);
@@ -141,7 +141,7 @@ public sealed class EtcdMaintenanceTests
     private static async Task<IEnumerable<EtcdDataState>> CompareAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
         => (await DataComparison.CompareAsync(health, await quorumGuard.ObserveAsync([], Token), Token)).Select(row => row.State);
 
-    private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
+    private static async Task<IReadOnlyList<RaisedAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
         => await ClusterAlarms.ListAsync(health, await quorumGuard.ObserveAsync([], Token), Token);
 
     internal static EtcdCall<bool> Put(string key, int size) => new(EtcdError.ClusterNotWritable, "put", HangGuard.Limit, async (connection, limit) =>

@@ -1,7 +1,10 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml;
 using System.Xml.Linq;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Features.Status;
 
@@ -12,7 +15,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void The_report_has_its_sections_in_order_and_each_table_its_columns()
     {
-        XElement body = Body(FilledReport.With("text"));
+        XElement body = Body(DetailedFacts.Filled("text"));
         string[] outline =
         [
             .. body.Elements().SelectMany(section => section.Descendants("h1").Concat(section.Descendants("h2")).Select(h => h.Value)
@@ -25,8 +28,8 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void Whatever_a_text_is_it_stays_text()
     {
-        XDocument harmless = Page(FilledReport.With("text"));
-        XDocument hostile = Page(FilledReport.With(Hostile));
+        XDocument harmless = Page(DetailedFacts.Filled("text"));
+        XDocument hostile = Page(DetailedFacts.Filled(Hostile));
 
         Assert.Equal(Shape(harmless), Shape(hostile));
         Assert.Contains(Hostile, Body(hostile).Value, StringComparison.Ordinal);
@@ -35,15 +38,15 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void Characters_that_hide_or_turn_text_are_shown_by_number()
     {
-        string text = Body(FilledReport.With("a\u202Eb\u001B[31mc\u0000d")).Value;
+        string text = Body(DetailedFacts.Filled("a\u202Eb\u001B[31mc\u0000d")).Value;
         Assert.Contains(@"a\u202eb\u001b[31mc\u0000d", text, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_page_needs_nothing_from_elsewhere_and_forbids_it()
     {
-        string html = ReportHtml.Write(SampleReport.Right());
-        XDocument page = Page(SampleReport.Right());
+        string html = Html(DetailedFacts.Healthy());
+        XDocument page = Page(DetailedFacts.Healthy());
         string[] attributes = [.. page.Descendants().Attributes().Select(a => a.Name.LocalName).Distinct().Order(StringComparer.Ordinal)];
 
         Assert.Equal(["aria-label", "charset", "class", "colspan", "content", "http-equiv", "id", "lang", "name", "scope"], attributes);
@@ -56,7 +59,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void No_state_is_told_by_colour_alone()
     {
-        XElement[] states = [.. Body(FilledReport.With("text")).Descendants().Where(e => ((string?)e.Attribute("class"))?.Split(' ') is { } c && (c.Contains("state") || c.Contains("tile")))];
+        XElement[] states = [.. Body(DetailedFacts.Filled("text")).Descendants().Where(e => ((string?)e.Attribute("class"))?.Split(' ') is { } c && (c.Contains("state") || c.Contains("tile")))];
 
         Assert.NotEmpty(states);
         Assert.All(states, state => Assert.Matches("[✓✗!·] [A-Za-z0-9]", state.Value));
@@ -65,7 +68,7 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void On_paper_heads_repeat_and_rows_stay_whole()
     {
-        string style = Page(SampleReport.Right()).Descendants("style").Single().Value;
+        string style = Page(DetailedFacts.Healthy()).Descendants("style").Single().Value;
         string print = style[style.IndexOf("@media print", StringComparison.Ordinal)..];
 
         Assert.Contains("@page { size: A4", style, StringComparison.Ordinal);
@@ -76,16 +79,16 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void An_empty_section_explains_why_it_is_empty()
     {
-        string[] sections = [.. Body(SampleReport.Nothing()).Elements().Select(section => Spaces().Replace(section.Value, " ").Trim())];
+        string[] sections = [.. Body(DetailedFacts.Nothing()).Elements().Select(section => Spaces().Replace(section.Value, " ").Trim())];
 
         Wording.Mentions(string.Join(' ', sections), "no client certificate", "no route");
-        Wording.Approve(sections);
+        Wording.Approve(sections.Where(text => !text.Contains(ModelFacts.StagingPath, StringComparison.Ordinal)));
     }
 
     [Fact]
     public void A_table_whose_first_row_is_one_cell_names_its_columns_before_it()
     {
-        XElement table = Section(SampleReport.Right(), "files").Descendants("table").First();
+        XElement table = Section(DetailedFacts.Healthy(), "files").Descendants("table").First();
 
         // With table-layout: fixed the first row decides the widths, unless columns do.
         Assert.Equal("colgroup", table.Elements().First().Name.LocalName);
@@ -95,47 +98,102 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void One_CA_on_all_hosts_is_one_row()
     {
-        XElement section = Section(SampleReport.Right(), "certificates");
+        XElement section = Section(DetailedFacts.Healthy(), "certificates");
         Assert.Single(section.Descendants("tr"), row => row.Value.Contains("CN=etcd-ca", StringComparison.Ordinal) && row.Value.Contains("on infra0, infra1, infra2", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("3.6.8", true)]
-    [InlineData("3.6.14", false)]
-    public void An_advisory_needs_attention(string version, bool hasAdvisory)
+    [Fact]
+    public void The_summary_of_a_healthy_cluster_has_four_tiles_and_the_advisories()
     {
-        string image = $"registry.k8s.io/etcd:{version}-0";
-        ClusterReport report = SampleReport.Of(
-            SampleReport.Topology with { ImageTag = version + "-0" }, h => h with { Version = version }, h => h with { Host = h.Host with { Image = image } });
-        string summary = Section(report, "summary").Value;
+        XElement summary = Section(DetailedFacts.Healthy(), "summary");
 
-        Assert.Equal(hasAdvisory, summary.Contains("GHSA-6vch-q96h-7gc3", StringComparison.Ordinal));
-        Wording.Approve(Spaces().Replace(summary, " ").Trim());
+        Wording.Mentions(summary.Value, "GHSA-6vch-q96h-7gc3");
+        Wording.Approve(summary.Element("div")!.Elements().Select(tile => string.Join(" | ", tile.Elements().Select(p => p.Value))));
     }
+
+    [Fact]
+    public void Nothing_needs_attention_without_findings_and_advisories()
+    {
+        ClusterFacts facts = DetailedFacts.Healthy();
+        EtcdClusterStatus status = ClusterStatus.Of(facts) with { Advisories = [], Facts = facts with { Hosts = [] } };
+
+        Wording.Mentions(ReportHtml.Write(status, "ada on ws1", "1.2.3"), "Nothing needs attention");
+    }
+
+    [Fact]
+    public void The_report_lists_the_findings_of_the_diagnosis_with_their_commands()
+    {
+        string summary = Section(DetailedFacts.Healthy(new([ModelHost.Healthy, ModelHost.Healthy, new(Role.Voter, Data.Empty, Pod.Exited)])), "summary").Value;
+
+        Wording.Mentions(summary, "Unhealthy", "2 of 3 members healthy", "Repair-EtcdMember");
+    }
+
+    [Fact]
+    public void A_status_without_details_names_the_switch_that_reads_them()
+        => Wording.Mentions(Section(ModelFacts.Of(DetailedFacts.Model), "summary").Value, "Not inspected", "Get-EtcdCluster -Detailed");
 
     [Fact]
     public void The_report_has_the_backups_of_this_cluster_and_the_control_plane_certificates()
     {
-        ClusterReport report = SampleReport.WithProblems();
+        ClusterFacts facts = DetailedFacts.Filled("text");
 
-        Assert.Equal(["/backups/production-6.db", "/backups/production-30.db"], Section(report, "backups").Descendants("code").Select(c => c.Value));
-        Wording.Mentions(Section(report, "backups").Value, "Stale");
-        string controlPlane = Spaces().Replace(Section(report, "control-plane").Value, " ").Trim();
-        Assert.Matches("apiserver-etcd-client.crt.*2026-12-02.*Expiring.*10.0.0.11", controlPlane);
-        Wording.Approve(controlPlane);
+        Assert.Equal(["text", "/backups/prod-30.db"], Section(facts, "backups").Descendants("code").Select(c => c.Value));
+        Wording.Mentions(Section(facts, "backups").Value, "Stale");
+        Wording.Mentions(Section(facts, "summary").Value, "in 6 days: apiserver-etcd-client on ubuntu@10.0.0.10");
+        Wording.Approve(Spaces().Replace(Section(facts, "control-plane").Value, " ").Trim());
     }
 
-    private static XDocument Page(ClusterReport report)
+    [Fact]
+    public void Secrets_in_the_topology_and_in_diffs_are_in_neither_the_page_nor_the_JSON()
     {
-        using var reader = XmlReader.Create(new StringReader(ReportHtml.Write(report)), new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore });
+        ClusterFacts facts = DetailedFacts.Healthy();
+        facts = facts with
+        {
+            Drift = DetailedFacts.Plan(facts, DetailedFacts.Step(facts, 0)),
+            Topology = facts.Topology with
+            {
+                ExtraArgs = [new("discovery-password", "hunter2"), new("discovery-proxy", "http://ada:hunter2@proxy.example:3128/x")],
+                ExtraEnvs = [new("HTTPS_PROXY", "http://ada:hunter2@proxy.example"), new("ETCD_ROOT_PASSWORD", "hunter2")],
+                Members = [.. facts.Topology.Members.Select(
+                    m => m with { ExtraArgs = [new("discovery-password", "hunter2")], ExtraEnvs = [new("OWN", "hunter2")] })],
+            },
+        };
+
+        string html = Html(facts);
+
+        Wording.Mentions(html, "http://(redacted)@proxy.example:3128/x", "infra1: discovery-password=(redacted)", "HTTPS_PROXY", "infra1: OWN");
+        Assert.DoesNotContain("hunter2", html + StatusReport.For(EtcdStatusFormat.Json, [ClusterStatus.Of(facts)]).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_page_is_the_same_in_every_culture()
+    {
+        string expected = Html(DetailedFacts.Filled("text"));
+        CultureInfo culture = CultureInfo.CurrentCulture;
+        try
+        {
+            CultureInfo.CurrentCulture = new CultureInfo("fi-FI");
+            Assert.Equal(expected, Html(DetailedFacts.Filled("text")));
+        }
+        finally
+        {
+            CultureInfo.CurrentCulture = culture;
+        }
+    }
+
+    private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
+
+    private static XDocument Page(ClusterFacts report)
+    {
+        using var reader = XmlReader.Create(new StringReader(Html(report)), new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore });
         return XDocument.Load(reader);
     }
 
-    private static XElement Body(ClusterReport report) => Body(Page(report));
+    private static XElement Body(ClusterFacts report) => Body(Page(report));
 
     private static XElement Body(XDocument page) => page.Root!.Element("body")!;
 
-    private static XElement Section(ClusterReport report, string id) => Body(report).Elements("section").Single(s => (string?)s.Attribute("id") == id);
+    private static XElement Section(ClusterFacts report, string id) => Body(report).Elements("section").Single(s => (string?)s.Attribute("id") == id);
 
     // Elements and attributes without their text.
     private static string Shape(XDocument page) => string.Join('\n', page.Descendants()

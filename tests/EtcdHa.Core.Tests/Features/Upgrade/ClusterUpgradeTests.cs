@@ -21,8 +21,8 @@ public sealed class ClusterUpgradeTests
         var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
 
         Assert.Equal(["3.5.32-0", "3.6.14-0"], update.Hops.Select(l => l.ImageTag));
-        Wording.Approve(Row(update, EtcdUpgradeCheckKind.UpgradePath).Finding);
-        Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, EtcdUpgradeCheckKind.Version).Finding);
+        Wording.Approve(Row(update, UpgradeCheckKind.UpgradePath).Finding);
+        Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, UpgradeCheckKind.Version).Finding);
         Assert.DoesNotContain(update.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
@@ -32,7 +32,7 @@ public sealed class ClusterUpgradeTests
         EtcdTopology old = Topology with { KubernetesVersion = "v1.30.14", ImageTag = "3.4.23-0", ExtraArgs = [new("debug=true")] };
         var update = new ClusterUpgrade(View(old, "3.4.23", "3.4.23", "3.4.23"), UpgradePath.Desired(old, "3.5.30", null), "/staging");
 
-        EtcdUpgradeCheck row = Row(update, EtcdUpgradeCheckKind.Arguments);
+        UpgradeCheck row = Row(update, UpgradeCheckKind.Arguments);
         Assert.Equal(EtcdCheckSeverity.Error, row.Severity);
         Assert.Contains("--debug", row.Finding, StringComparison.Ordinal);
     }
@@ -41,8 +41,8 @@ public sealed class ClusterUpgradeTests
     public void Fault64_The_minor_before_is_refused_once_no_member_is_old()
     {
         EtcdTopology desired = UpgradePath.Desired(Topology, "3.4.23", null);
-        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
-        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
     }
 
     [Theory]
@@ -57,7 +57,7 @@ public sealed class ClusterUpgradeTests
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };
         var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, desired, null), "/staging") { MayDowngrade = mayDowngrade };
 
-        EtcdUpgradeCheck path = Row(update, EtcdUpgradeCheckKind.UpgradePath);
+        UpgradeCheck path = Row(update, UpgradeCheckKind.UpgradePath);
         Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, path.Severity);
         Wording.Mentions(path.Remedy, remedy ?? "");
         Wording.Approve(path.Remedy);
@@ -141,7 +141,7 @@ public sealed class ClusterUpgradeTests
     {
         ClusterView view = View("3.5.16", "3.5.16", "3.5.16");
         view = view with { Quorum = view.Quorum with { Problems = ["infra1: connection refused"] } };
-        EtcdUpgradeCheck row = Row(new(view, UpgradePath.Desired(Topology, "3.5.30", null), "/staging"), EtcdUpgradeCheckKind.Health);
+        UpgradeCheck row = Row(new(view, UpgradePath.Desired(Topology, "3.5.30", null), "/staging"), UpgradeCheckKind.Health);
         Assert.Equal((EtcdCheckSeverity.Error, "infra1: connection refused"), (row.Severity, row.Finding));
     }
 
@@ -165,12 +165,12 @@ public sealed class ClusterUpgradeTests
 
         EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, false));
         Assert.Equal("3.4.23-0", before.ImageTag);
-        Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), EtcdUpgradeCheckKind.Health).Severity);
+        Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), UpgradeCheckKind.Health).Severity);
 
         // It may be starting still: who goes on waits for that, and then it bars the way.
         var onwards = new ClusterUpgrade(view, UpgradePath.Desired(view.Quorum.Topology, "3.5.32", null), "/staging");
         Assert.Equal((null, "infra0"), (new ClusterUpgrade(view, before, "/staging").Starting?.Name, onwards.Starting?.Name));
-        Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, EtcdUpgradeCheckKind.Health).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, UpgradeCheckKind.Health).Severity);
     }
 
     [Fact]
@@ -179,16 +179,16 @@ public sealed class ClusterUpgradeTests
         EtcdTopology now = Topology with { ImageTag = "3.6.11-0" };
         ClusterView view = View(now, "3.6.11", "3.6.11", "3.6.11");
         EtcdTopology desired = UpgradePath.Desired(now, "3.5.32", null);
-        Assert.Equal(EtcdCheckSeverity.Error, Row(new(view, desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(view, desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
 
         view = view with
         {
             Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { Health = m.Health! with { StorageVersion = "3.5.0" } })] },
         };
-        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
     }
 
-    private static EtcdUpgradeCheck Row(ClusterUpgrade update, EtcdUpgradeCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
+    private static UpgradeCheck Row(ClusterUpgrade update, UpgradeCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
 
     private static ClusterView View(params string[] versions) => View(Topology, versions);
 

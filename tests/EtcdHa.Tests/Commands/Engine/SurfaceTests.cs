@@ -32,7 +32,7 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void Force_exists_only_where_it_overwrites_a_local_file() => Assert.Equal(
-        ["Export-EtcdReport", "Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
+        ["Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
         Parameters.Where(p => p.Parameter.Name == "Force").Select(p => p.Cmdlet).Order(StringComparer.Ordinal));
 
     [Fact]
@@ -54,7 +54,6 @@ public sealed class SurfaceTests : CommandTest
     [Theory]
     [InlineData("Backup-EtcdCluster", "./backups", "backups")]
     [InlineData("Copy-EtcdBackup", "./backups", "backups")]
-    [InlineData("Export-EtcdReport", "./report.html", "report.html")]
     [InlineData("New-EtcdExternalConfig", "./kubeadm-config.yaml", "kubeadm-config.yaml")]
     [InlineData("Copy-EtcdClientFiles", "ubuntu@10.0.0.10:2222", "10.0.0.10")]
     public void A_second_argument_follows_a_topology_path_an_object_or_the_pipe(string cmdlet, string argument, string shown)
@@ -85,7 +84,6 @@ public sealed class SurfaceTests : CommandTest
     [Theory]
     [InlineData("Backup-EtcdCluster")]
     [InlineData("Copy-EtcdBackup")]
-    [InlineData("Export-EtcdReport")]
     [InlineData("Import-EtcdCertificate")]
     [InlineData("Copy-EtcdClientFiles")]
     [InlineData("New-EtcdExternalConfig")]
@@ -162,11 +160,13 @@ public sealed class SurfaceTests : CommandTest
             .Any(warning => warning.Contains("certificateValidityPeriod", StringComparison.Ordinal)));
 
     [Fact]
-    public void The_staging_cmdlets_take_a_topology_path()
+    public void Remove_EtcdStaging_takes_a_topology_path()
     {
         Run(Exported + "$null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet");
-        Assert.True(One<EtcdStaging>("Get-EtcdStaging ./etcd.yaml").HasMemberKeys);
-        Assert.False(One<EtcdStaging>("Remove-EtcdStaging ./etcd.yaml -KeepCaKey -Confirm:$false; Get-EtcdStaging ./etcd.yaml").HasMemberKeys);
+        Run("Remove-EtcdStaging ./etcd.yaml -WhatIf");
+        Assert.Contains("the CA key, 12 member keys", Session.Host.Lines[^1], StringComparison.Ordinal);
+        Run("Remove-EtcdStaging ./etcd.yaml -KeepCaKey -Confirm:$false; Remove-EtcdStaging ./etcd.yaml -WhatIf");
+        Assert.Contains("the CA key, 0 member keys", Session.Host.Lines[^1], StringComparison.Ordinal);
     }
 
     [Fact]

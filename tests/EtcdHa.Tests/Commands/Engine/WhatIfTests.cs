@@ -18,7 +18,6 @@ public sealed class WhatIfTests : CommandTest
         { "$topology | New-EtcdCertificateRequest", "infra1", "Create the member's keys and certificate requests" },
         { "$topology | Import-EtcdCertificate -Path ./other/infra1/pki/etcd/server.crt", "infra1", "Import the member's certificates" },
         { "$topology | Export-EtcdTopology ./etcd.yaml", "etcd.yaml", "Write the topology" },
-        { "$topology | Export-EtcdReport -Path ./report.html -Format Both", "report.json", "Write the report" },
         { "@() | Export-EtcdStatus -Format Json -Path ./status.json", "status.json", "Write the status" },
         { "$topology | New-EtcdStaticPodManifest", "infra1", "Write etcd.yaml" },
         { "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml", "kubeadm-config.yaml", "Write etcd.external" },

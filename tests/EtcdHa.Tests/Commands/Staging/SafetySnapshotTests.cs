@@ -13,7 +13,11 @@ public sealed class SafetySnapshotTests : CommandTest
     }
 
     [Fact]
-    public void D13_Safety_snapshots_are_listed() => Assert.Equal(_snapshot, Session.Invoke("(Get-EtcdStaging staging).Snapshots -join ','").Text());
+    public void WhatIf_lists_the_safety_snapshots()
+    {
+        Run("Remove-EtcdStaging staging -WhatIf");
+        Assert.Contains($"1 safety snapshot: {Path.GetFileName(_snapshot)}", Session.Host.Lines[^1], StringComparison.Ordinal);
+    }
 
     [Fact]
     public void D13_The_staging_folder_is_ignored_by_git() => Assert.Contains("*", File.ReadAllLines(Path.Combine(Folder["staging"], ".gitignore")));

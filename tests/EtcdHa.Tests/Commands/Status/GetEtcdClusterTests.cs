@@ -21,6 +21,14 @@ public sealed class GetEtcdClusterTests : CommandTest
     }
 
     [Fact]
+    public void Several_clusters_keep_the_order_of_the_pipeline() => Assert.Equal(
+        ["c3", "c2", "c1"],
+        All<string>("""
+            3..1 | ForEach-Object { New-EtcdTopology "a=192.0.2.$_" -Name "c$_" -WarningAction Ignore } |
+                Get-EtcdCluster -SkipHostCheck -ClusterThrottleLimit 2 -ThrottleLimit 1 | ForEach-Object Cluster
+            """));
+
+    [Fact]
     public void A_folder_that_is_not_there_is_an_error_and_the_clusters_are_asked()
     {
         ScriptResult result = Session.Invoke($"{Topology} | Get-EtcdCluster -SkipHostCheck -BackupPath ./none, ./none/*");

@@ -27,12 +27,13 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         Assert.Equal(EtcdClusterState.Degraded, expiring.State);
         Assert.InRange(expiring.CertificateNotAfter!.Value, now.AddDays(5), now.AddDays(7));
         IReadOnlyList<string> findings = Run<string>("""
-            $topology | Export-EtcdReport "$staging.json" -StagingPath $staging -NoSchema -Force
-            $summary = (Get-Content "$staging.json" -Raw | ConvertFrom-Json).summary
-            $summary.findings | ForEach-Object { "$($_.severity) $($_.member) $($summary.firstExpiry.member) $($_.text)" }
+            $status = $topology | Get-EtcdCluster -Detailed -StagingPath $staging
+            $status | Export-EtcdStatus -Format Html -Path "$staging.html"
+            $status.Findings | Where-Object IsProblem | ForEach-Object { "$($_.Severity) $($_.Member) $($_.Evidence)" }
             """);
         Assert.True(findings.Count == 1, string.Join('\n', findings));
-        Assert.StartsWith($"Warning {target} {target} ", findings[0], StringComparison.Ordinal);
+        Assert.StartsWith($"Warning {target} ", findings[0], StringComparison.Ordinal);
+        Assert.Contains($"apiserver-etcd-client on {target}</p>", Run<string>("Get-Content \"$staging.html\" -Raw").Single(), StringComparison.Ordinal);
 
         ScriptResult renewed = Run(Renew).RequireNoErrors();
         Assert.Equal([target], renewed.As<object>().OfType<EtcdCertificateRenewal>().Select(r => r.HostName));

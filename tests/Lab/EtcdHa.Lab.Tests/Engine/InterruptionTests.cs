@@ -449,8 +449,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     private void RequireEndState()
     {
-        Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Healthy, member.State));
-        Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Consistent, row.State));
+        Assert.All(
+            _folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(),
+            member => Assert.Equal((EtcdMemberState.Healthy, EtcdDataState.Consistent), (member.State, member.Consistency)));
         Assert.Equal(_keys, Witness.Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
         _folder.RequireNoDrift();
     }

@@ -9,7 +9,6 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
     private static readonly Dictionary<string, string> Commands = new()
     {
         ["Export-EtcdTopology"] = "$topology | Export-EtcdTopology \"$work/new.yaml\" -WhatIf",
-        ["Export-EtcdReport"] = "$topology | Export-EtcdReport -Path \"$work/report.html\" -Format Both -StagingPath $staging -WhatIf",
         ["Export-EtcdStatus"] = "@() | Export-EtcdStatus -Format Json -Path \"$work/status.json\" -WhatIf",
         ["New-EtcdKubeadmConfig"] = "$topology | New-EtcdKubeadmConfig -StagingPath \"$work/new\" -WhatIf",
         ["New-EtcdExternalConfig"] = "$topology | New-EtcdExternalConfig \"$work/external.yaml\" -WhatIf",

@@ -234,7 +234,8 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         Assert.Contains("read-only", folder.ImportWarnings, StringComparison.Ordinal);
         Assert.Equal(EtcdClusterState.Ok, State(folder));
         Assert.All(folder.Succeed("T | Get-EtcdCertificate").As<EtcdCertificateStatus>(), row => Assert.NotNull(row.NotAfter));
-        folder.Succeed("T | Backup-EtcdCluster ./backups; T | Compare-EtcdData; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
+        folder.Succeed("T | Backup-EtcdCluster ./backups; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
+        Assert.All(folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => Assert.Equal(EtcdDataState.Consistent, row.Consistency));
         string member = "-Member (T).Members[0].Name";
         Assert.All(
             ["Install-EtcdCluster", "Update-EtcdCertificate", $"Restart-EtcdMember {member}", $"Repair-EtcdMember {member}",

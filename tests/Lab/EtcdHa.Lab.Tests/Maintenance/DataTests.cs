@@ -21,8 +21,9 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));
         Assert.NotEqual(before, Hosts[1].Processes());
-        Assert.Empty(Run<EtcdAlarm>("$topology | Get-EtcdAlarm -StagingPath $staging"));
-        Assert.All(Run<EtcdDataComparison>("$topology | Compare-EtcdData -StagingPath $staging"), row => Assert.Equal(EtcdDataState.Consistent, row.State));
+        Assert.All(
+            Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging"),
+            row => Assert.Equal((0, EtcdDataState.Consistent), (row.Alarms.Count, row.Consistency)));
 
         ILookup<EtcdMetric, EtcdMeasurement> measured = Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());

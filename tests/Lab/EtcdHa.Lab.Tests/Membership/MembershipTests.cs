@@ -282,7 +282,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdDataComparison[] rows =
-            [.. session.Run("1..40 | ForEach-Object { $topology | Compare-EtcdData -StagingPath $staging }", Patience).As<EtcdDataComparison>()];
+            [.. session.Run("1..40 | ForEach-Object { ($topology | Get-EtcdMember -StagingPath $staging).Comparison }", Patience).As<EtcdDataComparison>()];
 
         Assert.True(rows.DistinctBy(r => r.CompactRevision).Count() > 3);
         Assert.Contains(rows, r => r.State == EtcdDataState.Consistent);
@@ -327,12 +327,12 @@ public sealed class MembershipTests(OwnClusters clusters)
             sed -i s/value-right/value-wrong/g /var/lib/etcd/member/snap/db
             mv /root/etcd.yaml .
             """);
-        const string Alarms = "$topology | Get-EtcdAlarm -StagingPath $staging -ErrorAction Ignore";
+        const string Alarms = "$topology | Get-EtcdMember -StagingPath $staging | ForEach-Object Alarms";
         session.Run($"while (-not ({Alarms})) {{ Start-Sleep 1 }}", Patience).RequireNoErrors();
         Assert.Empty(session.Run("$topology | Clear-EtcdAlarm -StagingPath $staging -WhatIf").RequireNoErrors().Output);
         Assert.Equal("DataInconsistent", Refusal(session, "Clear-EtcdAlarm"));
 
-        Assert.Equal(3, Change(session, "Compare-EtcdData -StagingPath $staging | Where-Object State -EQ Inconsistent | Repair-EtcdMember").Serving);
+        Assert.Equal(3, Change(session, "Get-EtcdMember -StagingPath $staging | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember").Serving);
 
         Assert.Empty(session.Run(Alarms).RequireNoErrors().Output);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault again");

@@ -96,8 +96,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal(made, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
         Assert.Equal("snapshot", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
-        ScriptResult compared = _session.Run("$topology | Compare-EtcdData -StagingPath $staging").RequireNoErrors();
-        Assert.Equal(3, compared.As<EtcdDataComparison>().Count(row => row.State == EtcdDataState.Consistent));
+        ScriptResult compared = _session.Run("$topology | Get-EtcdMember -StagingPath $staging").RequireNoErrors();
+        Assert.Equal(3, compared.As<EtcdMemberStatus>().Count(row => row.Consistency == EtcdDataState.Consistent));
         Assert.True(restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
     }
 

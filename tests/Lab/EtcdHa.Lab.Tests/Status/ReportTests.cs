@@ -1,75 +1,81 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using System.Xml;
+using System.Xml.Linq;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The report of the real cluster, compared with what OpenSSH, openssl's files and etcdctl tell of it.</summary>
+/// <summary>The HTML report of the real cluster, compared with what OpenSSH, the certificate files and etcdctl show.</summary>
 public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
     public void The_report_says_what_the_hosts_and_etcd_themselves_say()
     {
-        using JsonDocument json = Report("truth", "$topology", out _, out _);
-        JsonElement report = json.RootElement;
+        (EtcdClusterStatus status, XElement page, _) = Report("truth", "$topology");
 
-        Assert.True(report.GetProperty("summary").GetProperty("healthy").GetBoolean());
-        Assert.Empty(report.GetProperty("summary").GetProperty("findings").EnumerateArray());
-        Assert.Equal(0, report.GetProperty("summary").GetProperty("pendingChanges").GetInt32());
-        Assert.Equal(Cluster.Topology.InitialClusterToken, Text(report, "cluster.initialClusterToken"));
+        Assert.Equal((EtcdClusterState.Ok, ""), (status.State, status.Reason));
+        Assert.Equal(["✓ Healthy", "✓ None", "✓ All 49 valid"], Tiles(page).Take(3));
+        Assert.Equal(Cluster.Topology.InitialClusterToken, Row(page, "topology", "Initial cluster token")[1][0]);
         foreach (LabHost host in Hosts)
         {
-            JsonElement member = report.GetProperty("members").EnumerateArray().Single(m => Text(m, "name") == host.Name);
-            JsonElement status = Etcdctl.Json(host, Cluster.Topology, $"https://{host.Address}:2379", "endpoint status")[0].GetProperty("Status");
-            JsonElement header = status.GetProperty("header");
-            Assert.Equal(Hex(header.GetProperty("member_id")), Text(member, "health.memberId"));
-            Assert.Equal(Hex(header.GetProperty("cluster_id")), Text(member, "health.clusterId"));
-            Assert.Equal(Text(report, "cluster.bootstrapClusterId"), Text(member, "health.clusterId"));
-            Assert.Equal(Text(member, "bootstrapMemberId"), Text(member, "health.memberId"));
-            Assert.Equal(status.GetProperty("raftTerm").GetUInt64(), member.GetProperty("health").GetProperty("raftTerm").GetUInt64());
-            Assert.InRange(member.GetProperty("health").GetProperty("raftIndex").GetUInt64(), 1UL, status.GetProperty("raftIndex").GetUInt64());
-            Assert.Equal(status.GetProperty("version").GetString(), Text(member, "health.version"));
-            Assert.Equal(host.Root("uname -n"), Text(member, "host.hostName"));
-            Assert.Equal(host.Root("uname -r"), Text(member, "host.kernel"));
-            Assert.Equal(host.Root("kubelet --version").Split(' ')[1], Text(member, "host.kubeletVersion"));
-            Assert.Equal("active (running)", Text(member, "host.kubeletState"));
-            Assert.Equal(host.Root($"crictl images --quiet --no-trunc {Text(member, "host.image")}"), Text(member, "host.imageDigest"));
+            JsonElement etcd = Etcdctl.Json(host, Cluster.Topology, $"https://{host.Address}:2379", "endpoint status")[0].GetProperty("Status");
+            JsonElement header = etcd.GetProperty("header");
+            string[][] ids = Row(page, "identities", host.Name);
+            Assert.Equal([Hex(header.GetProperty("member_id")), "at bootstrap", Hex(header.GetProperty("cluster_id"))], ids[2..].Select(c => c[0]));
+            Assert.Equal(Row(page, "topology", "Cluster ID at bootstrap")[1][0], ids[4][0]);
 
-            JsonElement[] files = [.. report.GetProperty("files").EnumerateArray().Where(f => Text(f, "member") == host.Name)];
+            string[][] health = Row(page, "health", host.Name);
+            Assert.Equal(etcd.GetProperty("version").GetString(), health[3][0]);
+            Assert.Equal(etcd.GetProperty("raftTerm").GetRawText(), health[4][0]);
+            Assert.InRange(ulong.Parse(health[5][0], null), 1UL, etcd.GetProperty("raftIndex").GetUInt64());
+
+            string[][] details = Row(page, "hosts", host.Name);
+            Assert.Equal((host.Root("uname -n"), host.Root("uname -r")), (details[1][1], details[1][^1]));
+            Assert.Equal([host.Root("kubelet --version").Split(' ')[1], "active (running)"], details[2]);
+            Assert.Equal(host.Root($"crictl images --quiet --no-trunc {details[4][0]}"), details[4][1]);
+
+            string[][][] files = Files(page, host.Name);
             Assert.Equal(host.Name == "infra0" ? 17 : 16, files.Length);
-            Assert.All(files, file => Assert.True(file.GetProperty("valid").GetBoolean(), $"{host}: {file}"));
-            string paths = string.Join(' ', files.Select(f => $"'{Text(f, "path")}'"));
+            string paths = string.Join(' ', files.Select(f => $"'{f[0][0]}'"));
             string[] there = host.Root($"for p in {paths}; do echo $(stat -c '%n %U:%G 0%a' \"$p\") $([ -d \"$p\" ] || sha256sum < \"$p\" | cut -c1-64); done").Split('\n');
-            Assert.Equal(there, files.Select(f => $"{Text(f, "path")} {Text(f, "owner")} {Text(f, "mode")} {Text(f, "sha256")}".TrimEnd()));
+            Assert.Equal(there, files.Select(f => string.Join(' ', f[..4].Select(cell => cell[0])).TrimEnd('–', ' ')));
         }
     }
 
     [LabFact]
-    public void Every_certificate_is_there_with_its_serial_number_names_and_end()
+    public void Every_certificate_is_listed_with_its_serial_number_subject_and_expiry()
     {
-        using JsonDocument json = Report("certificates", "$topology", out _, out _);
-        JsonElement[] certificates = [.. json.RootElement.GetProperty("certificates").EnumerateArray()];
+        (EtcdClusterStatus status, XElement page, _) = Report("certificates", "$topology");
+        (string Group, string[][] Cells)[] rows =
+        [
+            .. Section(page, "certificates").Descendants("tbody")
+                .SelectMany(group => group.Elements().Skip(1).Select(row => (group.Elements().First().Value, Cells(row)))),
+        ];
 
-        Assert.Equal(15, certificates.Length);
-        Assert.All(certificates, row =>
+        Assert.Equal(13, rows.Length);
+        Assert.Equal(["etcd/ca", "on infra0, infra1, infra2"], rows[0].Cells[0]);
+        Assert.All(rows, row =>
         {
-            string file = Path.Combine(Cluster.Staging, Text(row, "member")!, "pki", Text(row, "name")! + ".crt");
+            string file = Path.Combine(Cluster.Staging, row.Group == "CA" ? "" : row.Group, "pki", row.Cells[0][0] + ".crt");
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(File.ReadAllText(file));
-            Assert.Equal(certificate.SerialNumber, Text(row, "serialNumber"), ignoreCase: true);
-            Assert.Equal(certificate.Subject, Text(row, "subject"));
-            Assert.Equal(certificate.NotAfter.ToUniversalTime(), row.GetProperty("notAfter").GetDateTimeOffset().UtcDateTime);
-            Assert.Equal(Convert.ToHexString(SHA256.HashData(certificate.RawData)), Text(row, "sha256"), ignoreCase: true);
+            Assert.Equal(certificate.Subject, row.Cells[1][0]);
+            Assert.Equal(Convert.ToHexString(SHA256.HashData(certificate.RawData)), row.Cells[1][^1], ignoreCase: true);
+            Assert.Equal(certificate.SerialNumber, row.Cells[2][0], ignoreCase: true);
+            Assert.Equal($"{certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}", row.Cells[4][0]);
         });
-        Assert.Equal(certificates.Min(c => c.GetProperty("notAfter").GetDateTimeOffset()), json.RootElement.GetProperty("summary").GetProperty("firstExpiry").GetProperty("notAfter").GetDateTimeOffset());
+        Assert.Equal($"✓ {rows.Min(row => row.Cells[4][0])}", Tiles(page)[3]);
+        Assert.Equal($"✓ {status.CertificateNotAfter:yyyy-MM-dd}", Tiles(page)[3]);
     }
 
     [LabFact]
     public void No_secret_is_in_the_report_or_in_what_was_said_while_it_was_made()
     {
-        using JsonDocument _ = Report("secrets", "$topology", out string text, out ScriptResult result);
-        string said = text + string.Join('\n', result.Verbose.Concat(result.Debug).Concat(result.Warnings));
+        (_, XElement page, ScriptResult result) = Report("secrets", "$topology");
+        string json = File.ReadAllText(Path.Combine(Cluster.Folder, "secrets.json"));
+        string said = page + json + string.Join('\n', result.Verbose.Concat(result.Debug).Concat(result.Warnings));
         IReadOnlyList<string> secrets = [.. Secrets.OfKeys(Cluster.Folder), .. Secrets.OfFile(LabEnvironment.Key)];
 
         Assert.True(secrets.Count >= 13 * 5, $"{secrets.Count} parts of keys");
@@ -77,63 +83,74 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void What_the_hosts_differ_in_is_told_and_left_as_it_is()
+    public void Drift_is_reported_and_nothing_is_changed()
     {
+        const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
         string[] before = [.. Hosts.Select(h => h.Fingerprint())];
         string staging = WorkstationFiles.Fingerprint(Cluster.Staging);
 
-        using JsonDocument json = Report("changed", "$changed", out string text, out _);
+        (EtcdClusterStatus status, XElement page, _) = Report("changed", "$changed");
 
-        JsonElement[] steps = [.. json.RootElement.GetProperty("plan").GetProperty("steps").EnumerateArray()];
-        Assert.Equal(3, steps.Count(s => Text(s, "target") == "/etc/kubernetes/manifests/etcd.yaml" && Text(s, "reason") == "content differs"));
-        Assert.True(json.RootElement.GetProperty("summary").GetProperty("healthy").GetBoolean());
-        Assert.Equal(3, json.RootElement.GetProperty("files").EnumerateArray().Count(f => !f.GetProperty("valid").GetBoolean() && Text(f, "path") == "/etc/kubernetes/manifests/etcd.yaml"));
-        Assert.Contains("<section id=\"plan\">", text, StringComparison.Ordinal);
+        IEnumerable<string[][]> steps = Section(page, "plan").Elements("table").Last().Element("tbody")!.Elements().Select(Cells);
+        Assert.Equal(3, steps.Count(step => step[2][1] == Manifest && step[3][0] == "content differs"));
+        Assert.Equal("✓ Healthy", Tiles(page)[0]);
+        Assert.All(Hosts, host => Assert.Contains(Files(page, host.Name), f => f[0][0] == Manifest && f[4][0] == "✗ invalid"));
+        Assert.Contains(status.Findings, f => f.Id == EtcdFindingId.ChangesPending && f.Actions.Any(a => a.Cmdlet == "Install-EtcdCluster"));
         Assert.Equal(before, Hosts.Select(h => h.Fingerprint()));
         Assert.Equal(staging, WorkstationFiles.Fingerprint(Cluster.Staging));
     }
 
     [LabFact]
-    public void A_member_that_does_not_answer_and_a_host_that_is_not_reached_are_told_beside_the_others()
+    public void A_silent_member_and_an_unreachable_host_are_reported_beside_the_others()
     {
-        using IDisposable _ = Hosts[1].Plant("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
+        using IDisposable frozen = Hosts[1].Plant("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
         EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
         Session.Set("broken", Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2), unknown] });
 
-        ScriptResult result = Write("broken", "$broken");
-        using var json = JsonDocument.Parse(File.ReadAllText(Path.Combine(Cluster.Folder, "broken.json")));
+        (EtcdClusterStatus status, XElement page, _) = Report("broken", "$broken");
 
-        Assert.StartsWith("infra2", Assert.Single(result.Errors).ErrorDetails.Message, StringComparison.Ordinal);
-        JsonElement summary = json.RootElement.GetProperty("summary");
-        Assert.False(summary.GetProperty("healthy").GetBoolean());
-        Assert.Equal((2, 2), (summary.GetProperty("healthyMembers").GetInt32(), summary.GetProperty("hostsSeen").GetInt32()));
+        Assert.Equal("✗ Unhealthy", Tiles(page)[0]);
+        Assert.Matches("(?s)2 of 3 members healthy.*on 2 of 3 hosts", Section(page, "summary").Value);
+        Assert.Equal("✗ not inspected", Row(page, "hosts", "infra2")[1][1]);
         Assert.Equal(
             ["infra1", "infra2"],
-            summary.GetProperty("findings").EnumerateArray().Where(f => Text(f, "id") is nameof(EtcdFindingId.MemberDown) or nameof(EtcdFindingId.MemberUnreachable) or nameof(EtcdFindingId.CheckFailed))
-                .Select(f => Text(f, "member")).Distinct().Order());
+            status.Findings.Where(f => f.Id is EtcdFindingId.MemberDown or EtcdFindingId.MemberUnreachable or EtcdFindingId.CheckFailed)
+                .Select(f => f.Member).Distinct().Order());
     }
 
-    private JsonDocument Report(string name, string topology, out string text, out ScriptResult result)
+    private (EtcdClusterStatus Status, XElement Page, ScriptResult Result) Report(string name, string topology)
     {
-        result = Write(name, topology).RequireNoErrors();
-        string json = File.ReadAllText(Path.Combine(Cluster.Folder, name + ".json"));
-        text = json + File.ReadAllText(Path.Combine(Cluster.Folder, name + ".html"));
-        return JsonDocument.Parse(json);
+        string path = Path.Combine(Cluster.Folder, name);
+        ScriptResult result = Run($"""
+            ($status = {topology} | Get-EtcdCluster -Detailed -StagingPath $staging -Verbose -Debug)
+            $status | Export-EtcdStatus -Format Html -Path '{path}.html'
+            $status | Export-EtcdStatus -Format Json -Path '{path}.json'
+            """).RequireNoErrors();
+        using var reader = XmlReader.Create(path + ".html", new() { DtdProcessing = DtdProcessing.Ignore });
+        return (result.As<EtcdClusterStatus>().Single(), XElement.Load(reader), result);
     }
 
-    private ScriptResult Write(string name, string topology) => Run(
-        $"{topology} | Export-EtcdReport -Path '{Path.Combine(Cluster.Folder, name)}' -Format Both -StagingPath $staging -Force -NoSchema -Verbose -Debug");
+    private static XElement Section(XElement page, string id) => page.Descendants("section").Single(s => (string?)s.Attribute("id") == id);
+
+    private static string[] Tiles(XElement page)
+        => [.. page.Descendants("p").Where(p => (string?)p.Attribute("class") == "value").Select(p => p.Value)];
+
+    private static string[][] Row(XElement page, string section, string name)
+        => Section(page, section).Descendants("tr").Select(Cells).Single(cells => cells[0][0] == name);
+
+    private static string[][][] Files(XElement page, string member) =>
+    [
+        .. Section(page, "files").Elements("table").Single(table => table.Descendants("th").First().Value == member)
+            .Element("tbody")!.Elements().Select(Cells),
+    ];
+
+    // Returns the lines of each cell of a row.
+    private static string[][] Cells(XElement row) =>
+    [
+        .. row.Elements().Select(cell => cell.Nodes().Where(node => node is not XElement { Name.LocalName: "br" })
+            .Select(node => node is XElement element ? element.Value : ((XText)node).Value).ToArray()),
+    ];
 
     private static string Hex(JsonElement id) => id.GetUInt64().ToString("x", System.Globalization.CultureInfo.InvariantCulture);
-
-    private static string? Text(JsonElement element, string path)
-    {
-        foreach (string name in path.Split('.'))
-        {
-            element = element.GetProperty(name);
-        }
-
-        return element.GetString();
-    }
 }

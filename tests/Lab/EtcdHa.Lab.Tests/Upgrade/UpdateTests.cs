@@ -20,8 +20,8 @@ public sealed class UpdateTests(OwnClusters clusters)
         Ask("user add root:secret");
         Ask("user grant-role root root");
         Ask("auth enable");
-        EtcdUpgradeCheck[] shut = [.. session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.5.16 -StagingPath $staging").As<EtcdUpgradeCheck>().Where(c => c.Severity == EtcdCheckSeverity.Error)];
-        Assert.Equal(EtcdUpgradeCheckKind.Authentication, Assert.Single(shut).Check);
+        Assert.Matches(
+            "^[^;]*authentication is enabled[^;]*$", Assert.Single(WhatIf(session, "3.5.16").Errors).Exception.Message);
         Ask("--user root:secret auth disable");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
@@ -68,15 +68,12 @@ public sealed class UpdateTests(OwnClusters clusters)
         string[] before = [.. hosts.Select(h => h.Processes())];
 
         Assert.Equal("UpgradeRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.6.14"));
-        Assert.Contains("enable-v2", Finding(EtcdUpgradeCheckKind.Arguments), StringComparison.Ordinal);
+        Assert.Contains("enable-v2", WhatIf(session, "3.6.14").Errors[0].Exception.Message, StringComparison.Ordinal);
 
         session.Set("topology", session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
-        Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Finding(EtcdUpgradeCheckKind.Version));
-        Assert.Matches(@"^\D*3.5.16\D+3.5.30\D+3.5.3\d\D+3.6.14", Finding(EtcdUpgradeCheckKind.UpgradePath));
+        Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Check(session, "Version"));
+        Assert.Matches(@"^\D*3.5.16\D+3.5.30\D+3.5.3\d\D+3.6.14", Check(session, "UpgradePath"));
         Assert.Equal(before, hosts.Select(h => h.Processes()));
-
-        string Finding(EtcdUpgradeCheckKind kind) => session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging")
-            .As<EtcdUpgradeCheck>().First(c => c.Check == kind).Finding;
     }
 
     [LabFact]
@@ -162,7 +159,7 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
         const string Image = "registry.k8s.io/etcd:";
-        string found = session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging").As<EtcdUpgradeCheck>().Single(c => c.Check == EtcdUpgradeCheckKind.Image).Finding;
+        string found = Check(session, "Image");
         string[] tags = [.. found.Split(Image).Skip(1).Select(t => Image + t.Split(' ')[0])];
         Assert.Equal(2, tags.Length);
         string tag = string.Join('\n', tags.Select(t => $"podman tag {Image}3.5.30-0 {t}"));
@@ -177,8 +174,19 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal("UpgradePaused", errors[^1]);
         Assert.Equal(Enumerable.Repeat(isThere ? "3.5.16" : "3.5.30", 3), Versions(session));
         Assert.DoesNotContain(result.Warnings, w => w.Contains("could not check whether etcd 3.6", StringComparison.Ordinal));
-        Assert.DoesNotContain(result.Warnings, w => w.Contains("Run Compare-EtcdData to compare", StringComparison.Ordinal));
+        Assert.DoesNotContain(result.Warnings, w => w.Contains("Run Get-EtcdMember to compare", StringComparison.Ordinal));
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+    }
+
+    private static ScriptResult WhatIf(LabSession session, string version)
+        => session.Run($"$topology | Update-EtcdCluster -EtcdVersion {version} -StagingPath $staging -WhatIf -InformationVariable checks", Patience);
+
+    // Returns what -WhatIf shows for one check of the upgrade to 3.6.14.
+    private static string Check(LabSession session, string name)
+    {
+        WhatIf(session, "3.6.14");
+        return session.Run("$checks | ForEach-Object { \"$_\" }").As<string>()
+            .First(line => line.StartsWith(name + ": ", StringComparison.Ordinal))[(name.Length + 2)..];
     }
 
     private static string[] Versions(LabSession session)

@@ -5,10 +5,9 @@ namespace EtcdHa.Core.Features.Status.Html;
 /// <summary>Writes the section of the HTML cluster report that explains which information the report contains and omits.</summary>
 internal static class AboutSection
 {
-    public static Markup Write(ClusterReport report) => Section(
+    public static Markup Write() => Section(
         "about",
         "About this report",
         Note("This report contains no secrets. Private keys and other files appear only as SHA-256 hashes. Environment variables appear "
-            + "without their values. Passwords in arguments are redacted. The initial cluster token is not a secret."),
-        Note($"The JSON format of this report is described by etcd-report.schema.json, version {report.SchemaVersion}."));
+            + "without their values. Passwords in arguments are redacted. The initial cluster token is not a secret."));
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
@@ -8,41 +10,51 @@ internal static class BackupsSection
 {
     private const int MaxFiles = 10;
 
-    public static Markup Write(ClusterReport report) => Section("backups", "Backups", Schedule(report.Backups), Files(report.Backups));
+    public static Markup Write(ClusterFacts facts)
+        => Section("backups", "Backups", Schedule(facts), Files([.. BackupFindings.Own(facts).OrderByDescending(b => b.Time)]));
 
-    private static Markup Schedule(ReportBackups backups) => backups.ScheduleState is null
-        ? Note("The topology has no backup schedule. Register-EtcdBackupSchedule creates one.")
-        : Markup.Join(
+    private static Markup Schedule(ClusterFacts facts)
+    {
+        if (facts.Schedule is not { } schedule)
+        {
+            return Note(facts.Topology.BackupSchedule is null
+                ? "The topology has no backup schedule. Register-EtcdBackupSchedule creates one."
+                : "The backup schedule was not checked, because the hosts were not inspected.");
+        }
+
+        return Markup.Join(
         [
-            Markup.Of($"<p>Backup schedule: {ScheduleState(backups.ScheduleState)}</p>\n"),
-            Note(backups.IntervalHours is { } hours
-                ? $"The hosts are scheduled to take a backup every {ReportText.Hours(hours)}."
+            Markup.Of($"<p>Backup schedule: {ScheduleState(schedule.State)}</p>\n"),
+            Note(schedule.Interval is { } interval
+                ? $"The hosts are scheduled to take a backup every {ReportText.Hours(interval.TotalHours)}."
                 : "The topology has a backup schedule, but no backup timer was found on the hosts."),
-            Table("schedule", ["Member", "Timer", "Last backup", "Next run"], Body(backups.Hosts.Select(Host))),
+            Table("schedule", ["Member", "Timer", "Last backup", "Next run"], Body(schedule.Hosts.Select(Host))),
         ]);
+    }
 
-    private static Markup Files(ReportBackups backups) => backups.Files.Count == 0
-        ? Note("No backup files of this cluster are listed. Use Export-EtcdReport -BackupPath to include a backup folder.")
+    private static Markup Files(EtcdBackup[] backups) => backups.Length == 0
+        ? Note("No backup files of this cluster are listed. Use Get-EtcdCluster -BackupPath to include a backup folder.")
         : Markup.Join(
         [
-            Table("backups", ["Backup file", "Time", "Revision", "Size", "State"], Body(backups.Files.Take(MaxFiles).Select(File))),
-            backups.Files.Count > MaxFiles ? Note($"Only the newest {MaxFiles} of {backups.Files.Count} backups are shown.") : Markup.Empty,
+            Table("backups", ["Backup file", "Time", "Revision", "Size", "State"], Body(backups.Take(MaxFiles).Select(File))),
+            backups.Length > MaxFiles ? Note($"Only the newest {MaxFiles} of {backups.Length} backups are shown.") : Markup.Empty,
         ]);
 
-    private static Markup Host(ReportBackupHost host) => Row(
-        Text(host.Member),
+    private static Markup Host(EtcdBackupScheduleHost host) => Row(
+        Text(host.Member.Name),
         Lines(ScheduleState(host.State), Small(host.Reason)),
         Moment(host.LastBackup),
         Moment(host.NextRun));
 
-    private static Markup File(ReportBackup backup) => Row(
+    private static Markup File(EtcdBackup backup) => Row(
         Code(backup.Path),
         Moment(backup.Time),
         Text(backup.Revision?.ToString(CultureInfo.InvariantCulture)),
-        Text(EtcdHealthText.Size(backup.Size)),
-        backup.Verified ? State(Tone.Good, "verified") : State(Tone.Bad, "not verified"));
+        Text(EtcdHealthText.Size(backup.Length)),
+        backup.IsVerified ? State(Tone.Good, "verified") : State(Tone.Bad, "not verified"));
 
-    private static Markup ScheduleState(string state) => State(state == nameof(EtcdBackupScheduleState.Ok) ? Tone.Good : Tone.Bad, state);
+    private static Markup ScheduleState(EtcdBackupScheduleState state)
+        => State(state == EtcdBackupScheduleState.Ok ? Tone.Good : Tone.Bad, state.ToString());
 
     private static Markup Moment(DateTimeOffset? time) => time is { } known ? Text(ReportText.Moment(known)) : Unknown;
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
@@ -7,48 +8,65 @@ internal static class CertificatesSection
 {
     private static readonly string[] Heads = ["Certificate", "Subject and SANs", "Serial number", "Valid from", "Valid until"];
 
-    public static Markup Write(ClusterReport report)
+    public static Markup Write(ClusterFacts facts)
     {
-        if (report.Certificates.Count == 0)
+        (string Member, string Name, CertificateDocument Document)[] all = [.. OnHosts(facts)];
+        if (all.Length == 0)
         {
             return Section("certificates", "Certificates", Note("No certificates were found."));
         }
 
-        // Group identical CA certificates, so that the report shows one row per CA instead of one row per host. More than one CA row then
-        // reveals that the hosts have different CAs.
-        var cas = report.Certificates.Where(IsCa).GroupBy(c => c.Sha256).ToList();
-        IEnumerable<Markup> shared =
-            cas.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));
+        // One row per CA instead of one per host, so that a second row reveals that the hosts have different CAs.
+        IEnumerable<Markup> cas = all.Where(c => c.Name == KubeadmCertificates.CaName).GroupBy(c => c.Document.Sha256).Select(
+            same => Certificate(
+                KubeadmCertificates.CaName, same.First().Document, "on " + string.Join(", ", same.Select(c => c.Member)), facts.Now));
+        IEnumerable<Markup> members = all.Where(c => c.Name != KubeadmCertificates.CaName).GroupBy(c => c.Member).Select(
+            host => Group(Heads.Length, Text(host.Key), host.Select(c => Certificate(c.Name, c.Document, "", facts.Now))));
         return Section(
             "certificates",
             "Certificates",
-            Note("These certificates were read from the etcd hosts. The JSON report includes their fingerprints."),
-            Table(
-                "certificates",
-                Heads,
-                [
-                    Group(Heads.Length, Text("CA"), shared),
-                    .. report.Certificates.Where(c => !IsCa(c)).GroupBy(c => c.Member)
-                        .Select(g => Group(Heads.Length, Text(g.Key), g.Select(c => Certificate(c, "", report)))),
-                ]));
+            Note("These certificates were read from the etcd hosts. Each has its SHA-256 fingerprint below its names."),
+            Table("certificates", Heads, [Group(Heads.Length, Text("CA"), cas), .. members]));
     }
 
-    private static Markup Certificate(ReportCertificate certificate, string where, ClusterReport report)
+    public static IEnumerable<(string Member, string Name, CertificateDocument Document)> OnHosts(ClusterFacts facts) =>
+        from host in facts.Hosts
+        from name in KubeadmCertificates.LeafNames.Prepend(KubeadmCertificates.CaName)
+        let document = host.Certificates.GetValueOrDefault(name)?.Document
+        where document is not null
+        select (host.Member.Name, name, document);
+
+    /// <summary>Returns the number of full days until a certificate expires; negative if it has expired.</summary>
+    public static int DaysLeft(DateTimeOffset notAfter, DateTimeOffset now) => (int)Math.Floor((notAfter - now).TotalDays);
+
+    public static Tone ToneOf(int daysLeft)
     {
-        int days = ReportSummarizer.DaysLeft(certificate, report.Origin);
-        Markup left = days < 0 ? State(Tone.Bad, "expired")
-            : days < ReportSummarizer.FewDays ? State(Tone.Doubtful, "in " + Plural.Of(days, "day"))
-            : Small("in " + Plural.Of(days, "day"));
+        if (daysLeft < 0)
+        {
+            return Tone.Bad;
+        }
+
+        return daysLeft < CertificateReview.ExpiryWarningPeriod.TotalDays ? Tone.Doubtful : Tone.Good;
+    }
+
+    private static Markup Certificate(string name, CertificateDocument certificate, string where, DateTimeOffset now)
+    {
+        int days = DaysLeft(certificate.NotAfter, now);
+        Markup left = ToneOf(days) switch
+        {
+            Tone.Bad => State(Tone.Bad, "expired"),
+            Tone.Doubtful => State(Tone.Doubtful, "in " + Plural.Of(days, "day")),
+            _ => Small("in " + Plural.Of(days, "day")),
+        };
         return Row(
-            Lines(Code(certificate.Name), Small(where)),
+            Lines(Code(name), Small(where)),
             Lines(
                 Text(certificate.Subject),
-                Small(string.Join(", ", certificate.SubjectAlternativeNames)),
-                Small($"{certificate.KeyAlgorithm}, issued by {certificate.Issuer}")),
+                Small(string.Join(", ", certificate.Extensions.AlternativeNames.Select(n => n.Value))),
+                Small($"{certificate.KeyAlgorithmName}, issued by {certificate.Issuer}"),
+                Hash(certificate.Sha256)),
             Code(certificate.SerialNumber),
             Text(ReportText.Day(certificate.NotBefore)),
             Lines(Text(ReportText.Day(certificate.NotAfter)), left));
     }
-
-    private static bool IsCa(ReportCertificate certificate) => certificate.Name == KubeadmCertificates.CaName;
 }

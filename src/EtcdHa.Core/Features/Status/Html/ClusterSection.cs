@@ -1,38 +1,45 @@
+using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
 internal static class ClusterSection
 {
-    public static Markup Write(ClusterReport report)
+    public static Markup Write(EtcdTopology topology)
     {
-        ReportCluster cluster = report.Cluster;
-        string tolerated = Plural.Of(report.Members.Count - cluster.Quorum, "failure");
-        (string leaves, string ca) =
-            (ReportText.Hours(cluster.CertificateValidityHours), ReportText.Hours(cluster.CaCertificateValidityHours));
+        int quorum = (topology.Members.Count / 2) + 1;
+        string tolerated = Plural.Of(topology.Members.Count - quorum, "failure");
+        string leaves = ReportText.Hours(topology.CertificateValidity.TotalHours);
+        string ca = ReportText.Hours(topology.CaCertificateValidity.TotalHours);
         return Section(
             "topology",
             "Topology",
             Pairs(
-                ("Kubernetes", Text($"{cluster.KubernetesVersion}, kubeadm API {cluster.KubeadmApiVersion ?? "not set"}")),
-                ("Image", Code(cluster.Image)),
-                ("Members", Markup.Join(new Markup("<br/>"), cluster.InitialCluster.Split(',').Select(Code))),
-                ("Quorum", Text($"{cluster.Quorum} of {report.Members.Count}; a healthy cluster tolerates {tolerated}")),
-                ("Cluster ID at bootstrap", Code(cluster.BootstrapClusterId)),
+                ("Kubernetes", Text($"{topology.KubernetesVersion}, kubeadm API {topology.KubeadmApiVersion ?? "not set"}")),
+                ("Image", Code(EtcdImage.For(topology))),
+                ("Members", Markup.Join(new Markup("<br/>"), topology.InitialCluster().Split(',').Select(Code))),
+                ("Quorum", Text($"{quorum} of {topology.Members.Count}; a healthy cluster tolerates {tolerated}")),
+                ("Cluster ID at bootstrap", Code(EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null)),
+
+                // The token is not a secret. It only distinguishes clusters.
                 ("Initial cluster token",
-                    cluster.InitialClusterToken is null ? Text("none (etcd's default)") : Code(cluster.InitialClusterToken)),
+                    topology.InitialClusterToken is null ? Text("none (etcd's default)") : Code(topology.InitialClusterToken)),
                 ("Directories", Lines(
-                    Markup.Of($"{Code(cluster.DataDirectory)} data"),
-                    Markup.Of($"{Code(cluster.CertificatesDirectory)} certificates"))),
-                ("Certificates", Text($"{cluster.KeyAlgorithm}; leaf certificates are valid for {leaves}, and the CA is valid for {ca}")),
-                ("Startup timeout", Text(ReportText.Duration(cluster.HealthCheckTimeoutSeconds))),
-                ("Extra arguments", Several(cluster.ExtraArguments, report, member => member.ExtraArguments)),
-                ("Extra environment", Several(cluster.ExtraEnvironment, report, member => member.ExtraEnvironment))));
+                    Markup.Of($"{Code(topology.DataDirectory)} data"),
+                    Markup.Of($"{Code(topology.CertificatesDirectory)} certificates"))),
+                ("Certificates", Text(
+                    $"{topology.KeyAlgorithm.KubeadmName()}; leaf certificates are valid for {leaves}, and the CA is valid for {ca}")),
+                ("Startup timeout", Text(ReportText.Duration(topology.HealthCheckTimeout.TotalSeconds))),
+                ("Extra arguments", Several(topology, topology.ExtraArgs, member => member.ExtraArgs, ReportSecrets.Argument)),
+
+                // The values of environment variables can be secret.
+                ("Extra environment", Several(topology, topology.ExtraEnvs, member => member.ExtraEnvs, variable => variable.Name))));
     }
 
-    private static Markup Several(IReadOnlyList<string> all, ClusterReport report, Func<ReportMember, IReadOnlyList<string>> own)
+    private static Markup Several<T>(EtcdTopology topology, IEnumerable<T> shared, Func<EtcdMember, IEnumerable<T>> own, Func<T, string> show)
     {
-        string[] values = [.. all, .. report.Members.SelectMany(m => own(m).Select(value => $"{m.Name}: {value}"))];
+        string[] values = [.. shared.Select(show), .. topology.Members.SelectMany(m => own(m).Select(value => $"{m.Name}: {show(value)}"))];
         return values.Length == 0 ? Text("none") : Lines([.. values.Select(Code)]);
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
@@ -6,28 +7,28 @@ internal static class ControlPlaneSection
 {
     private static readonly string[] Heads = ["Certificate", "Subject", "Serial number", "Valid until", "State"];
 
-    public static Markup Write(ClusterReport report) => Section(
+    public static Markup Write(IReadOnlyList<ControlPlaneCheck> hosts) => Section(
         "control-plane",
         "Control plane certificates",
-        report.ControlPlane.Count == 0
-            ? Note("The control plane certificates were not checked, because the topology lists no control plane hosts.")
-            : Table("control-plane", Heads, [.. report.ControlPlane.Select(Host)]));
+        hosts.Count == 0
+            ? Note("The control plane certificates were not checked, because no control plane host was inspected.")
+            : Table("control-plane", Heads, [.. hosts.Select(Host)]));
 
-    private static Markup Host(ReportControlPlaneHost host) => Group(
+    private static Markup Host(ControlPlaneCheck host) => Group(
         Heads.Length,
-        Lines(Text(host.Host), host.Problem is null ? Markup.Empty : State(Tone.Bad, "not checked"), Small(host.Problem)),
+        Lines(Text(host.Host), host.Failure is null ? Markup.Empty : State(Tone.Bad, "not checked"), Small(host.Failure)),
         host.Certificates.Select(Certificate));
 
-    private static Markup Certificate(ReportClientCertificate certificate) => Row(
+    private static Markup Certificate(EtcdCertificateStatus certificate) => Row(
         Code(certificate.Path),
         Text(certificate.Subject),
         Code(certificate.SerialNumber),
         certificate.NotAfter is { } expiry ? Text(ReportText.Day(expiry)) : Unknown,
         certificate.State switch
         {
-            nameof(EtcdCertificateState.Ok) => State(Tone.Good, "valid"),
-            nameof(EtcdCertificateState.Expiring) or nameof(EtcdCertificateState.InsecurePermissions)
-                => State(Tone.Doubtful, certificate.State),
-            _ => State(Tone.Bad, certificate.State),
+            EtcdCertificateState.Ok => State(Tone.Good, "valid"),
+            EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions
+                => State(Tone.Doubtful, certificate.State.ToString()),
+            _ => State(Tone.Bad, certificate.State.ToString()),
         });
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
@@ -6,16 +7,16 @@ internal static class FilesSection
 {
     private static readonly string[] Heads = ["Path or unit", "Owner", "Mode", "SHA-256", "State"];
 
-    public static Markup Write(ClusterReport report) => report.Files.Count == 0
+    public static Markup Write(ClusterFacts facts) => facts.Hosts.All(host => host.FileChecks.Count == 0)
         ? Section("files", "Files", Note("No files were inspected."))
-        : Section("files", "Files", [.. report.Files.GroupBy(f => f.Member).Select(Member)]);
+        : Section("files", "Files", [.. facts.Hosts.Select(Host)]);
 
-    private static Markup Member(IGrouping<string, ReportFile> files) => NamedTable("files", files.Key, Heads, Body(files.Select(File)));
+    private static Markup Host(InspectedHost host) => NamedTable("files", host.Member.Name, Heads, Body(host.FileChecks.Select(File)));
 
-    private static Markup File(ReportFile file) => Row(
+    private static Markup File(EtcdFileCheck file) => Row(
         Code(file.Path),
         Text(file.Owner),
         Text(file.Mode),
         Hash(file.Sha256),
-        file.Valid ? State(Tone.Good, "valid") : Lines(State(Tone.Bad, "invalid"), Small(string.Join("; ", file.Findings))));
+        file.Passed ? State(Tone.Good, "valid") : Lines(State(Tone.Bad, "invalid"), Small(string.Join("; ", file.Findings))));
 }

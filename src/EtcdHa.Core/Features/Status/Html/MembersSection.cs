@@ -1,5 +1,8 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
@@ -13,24 +16,28 @@ internal static class MembersSection
     private static readonly string[] HostHeads =
         ["Member", "Host", "kubelet", "Container runtime", "Image and digest"];
 
-    public static Markup Write(ClusterReport report) => Markup.Join(
+    public static Markup Write(ClusterFacts facts) => Markup.Join(
     [
         Section(
             "health",
             "Health",
             Note("Each endpoint was checked over mutual TLS with a linearizable read, and queried for its alarms and status."),
-            Table("health", HealthHeads, Body(report.Members.Select(Health)))),
+            Table("health", HealthHeads, Body(facts.Topology.Members.Select(member => Health(member, HealthOf(facts, member)))))),
         Section(
             "identities",
             "Member IDs and URLs",
             Note("An original member keeps the ID that it got when the cluster was created. Members added or replaced later get new IDs."),
-            Table("identities", ["Member", "URLs", "Member ID", "Joined", "Cluster ID"], Body(report.Members.Select(Identity)))),
-        Section("hosts", "Hosts", Table("hosts", HostHeads, Body(report.Members.Select(Host)))),
+            Table(
+                "identities", ["Member", "URLs", "Member ID", "Joined", "Cluster ID"],
+                Body(MemberIdentities.Of(facts.Topology, null).Select(member => Identity(member, HealthOf(facts, member.Member)))))),
+        Section("hosts", "Hosts", Table("hosts", HostHeads, Body(facts.Topology.Members.Select(member => Host(facts, member))))),
     ]);
 
-    private static Markup Health(ReportMember member)
+    public static EtcdEndpointHealth? HealthOf(ClusterFacts facts, EtcdMember member) => facts.View.Find(member)?.Health;
+
+    private static Markup Health(EtcdMember member, EtcdEndpointHealth? health)
     {
-        if (member.Health is not { } health)
+        if (health is null)
         {
             return Row(Text(member.Name), State(Tone.Doubtful, "not checked"), Unknown, Unknown, Unknown, Unknown, Unknown, Unknown);
         }
@@ -45,40 +52,60 @@ internal static class MembersSection
             Number(health.RaftTerm),
             Lines(Number(health.RaftIndex), Small(health.RaftAppliedIndex is { } applied ? $"applied {applied}" : "")),
             Database(health),
-            Text(ReportText.Duration(health.TookSeconds)));
+            Text(ReportText.Duration(health.Took.TotalSeconds)));
     }
 
-    private static Markup Database(ReportHealth health) => Lines(
+    private static Markup Database(EtcdEndpointHealth health) => Lines(
         health.DbSize is { } size ? Text(EtcdHealthText.Size(size)) : Unknown,
         Small(health.DbSizeInUse is { } used ? EtcdHealthText.Size(used) + " in use" : ""),
         Small(health.DbSizeQuota is { } quota ? EtcdHealthText.Size(quota) + " quota" : ""));
 
-    private static Markup Identity(ReportMember member)
+    private static Markup Identity(EtcdMemberIdentity identity, EtcdEndpointHealth? health)
     {
-        Markup joined = member.BootstrapMemberId is not { } id ? Unknown
-            : member.Health?.MemberId is not { } running ? Unknown
-            : running == id ? Text("at bootstrap")
-            : Text("later");
+        Markup joined = Unknown;
+        if (identity.MemberId is { } original && health?.MemberId is { } running)
+        {
+            joined = Text(running == original ? "at bootstrap" : "later");
+        }
+
         return Row(
-            Lines(Text(member.Name), Small(member.Address)),
-            Lines(Code(member.ClientUrl), Code(member.PeerUrl), Code(member.MetricsUrl)),
-            Code(member.Health?.MemberId),
+            Lines(Text(identity.Member.Name), Small(identity.Member.Address)),
+            Lines(Code(identity.ClientUrl), Code(identity.PeerUrl), Code(identity.MetricsUrl)),
+            Code(health?.MemberId),
             joined,
-            Code(member.Health?.ClusterId));
+            Code(health?.ClusterId));
     }
 
-    private static Markup Host(ReportMember member)
+    private static Markup Host(ClusterFacts facts, EtcdMember member)
     {
-        ReportHost host = member.Host;
-        return host.Problem is { } problem
-            ? Row(
-                Text(member.Name), Lines(Code(host.SshTarget), State(Tone.Bad, "not inspected"), Small(problem)), Unknown, Unknown, Unknown)
-            : Row(
-                Text(member.Name),
-                Lines(Code(host.SshTarget), Small(host.HostName), Small(host.OperatingSystem), Small(host.Kernel)),
-                Lines(Text(host.KubeletVersion), Small(host.KubeletState)),
-                host.ContainerRuntimes.Count == 0 ? Unknown : Lines([.. host.ContainerRuntimes.Select(Text)]),
-                Lines(Code(host.Image), Hash(host.ImageDigest), Small(host.ImageTool is null ? "" : "reported by " + host.ImageTool)));
+        if (facts.HostOf(member) is not { } host)
+        {
+            Markup target = Code(member.SshTarget?.ToString() ?? member.Address);
+            Markup reason = Small(facts.HostErrors.GetValueOrDefault(member.Name));
+            return Row(Text(member.Name), Lines(target, State(Tone.Bad, "not inspected"), reason), Unknown, Unknown, Unknown);
+        }
+
+        string? tool = host.ImageDigest?.Tool;
+        return Row(
+            Text(member.Name),
+            Lines(Code(host.HostName), Small(host.Kubelet?.HostName), Small(host.OperatingSystem), Small(host.Kernel)),
+            Lines(Text(host.Kubelet?.Version), Small(StateOf(host.KubeletUnit))),
+            Runtimes(host),
+            Lines(Code(host.Image), Hash(host.ImageDigest?.Digest), Small(tool is null ? "" : "reported by " + tool)));
+    }
+
+    private static string? StateOf(UnitState? unit)
+        => unit?.LoadState == "loaded" ? $"{unit.ActiveState} ({unit.SubState})" : unit?.LoadState;
+
+    private static Markup Runtimes(InspectedHost host)
+    {
+        if (host.Kubelet?.Runtimes is not { Count: > 0 } runtimes)
+        {
+            return Unknown;
+        }
+
+        string? fallback = runtimes.Count == 1 ? host.CriVersion : null;
+        return Lines([.. runtimes.Select(r => Text($"{r.Runtime} {r.Version?.ToString() ?? fallback}".TrimEnd()))]);
     }
 
     private static Markup Number(ulong? value) => value is { } number ? Text(number.ToString(CultureInfo.InvariantCulture)) : Unknown;

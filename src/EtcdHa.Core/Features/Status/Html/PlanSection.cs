@@ -7,9 +7,10 @@ internal static class PlanSection
 {
     private const int ShortHash = 12;
 
-    public static Markup Write(ClusterReport report)
+    // The diffs are left out, because they can contain secrets.
+    public static Markup Write(EtcdPlan? plan)
     {
-        if (report.Plan is not { } plan)
+        if (plan is null)
         {
             return Markup.Empty;
         }
@@ -28,14 +29,14 @@ internal static class PlanSection
             steps);
     }
 
-    private static Markup Step(ReportStep step) => Row(
+    private static Markup Step(EtcdPlanStep step) => Row(
         Text(step.Number.ToString(CultureInfo.InvariantCulture)),
-        Lines(Text(step.Member ?? "all"), Small(step.SshTarget is null ? "workstation" : "")),
+        Lines(Text(step.Member?.Name ?? "all"), Small(step.HostName is null ? "workstation" : "")),
         Lines(Text(step.Action), Code(step.Target), Small(step.RestartsEtcd ? "restarts etcd" : ""), Small(step.QuorumEffect)),
         Text(step.Reason),
         Lines(step.Before is null ? Small("absent") : Small(Found(step.Before)), Small("→ " + Found(step.After))));
 
-    private static string Found(ReportState state)
+    private static string Found(EtcdPlanState state)
     {
         string? hash = state.Sha256 is { } all ? all[..Math.Min(ShortHash, all.Length)] + "…" : null;
         return string.Join(' ', new[] { state.Unit, state.Owner, state.Mode, hash }.OfType<string>());

@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Spec.Releases;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 using static EtcdHa.Core.Features.Status.Html.Markup;
 
@@ -6,69 +8,88 @@ namespace EtcdHa.Core.Features.Status.Html;
 /// <summary>Writes the top section of the HTML report: the cluster's name, the key figures, and the findings that need attention.</summary>
 internal static class SummarySection
 {
-    public static Markup Write(ClusterReport report)
+    private const string NotRequested = "use Get-EtcdCluster -Detailed";
+
+    /// <param name="origin">Who created the report, where, and with which module version.</param>
+    public static Markup Write(EtcdClusterStatus status, ClusterFacts facts, string origin)
     {
-        ReportOrigin origin = report.Origin;
-        string seen = $"Created {ReportText.Moment(origin.CreatedAt)} UTC by {origin.User} on {origin.Workstation}";
+        IEnumerable<Markup> notes = status.Findings.Where(f => !f.IsProblem).Select(f => Note(AsSentence(f.ToString())));
         return Of($"""
             <header>
             <p class="kind">etcd cluster report</p>
-            <h1>{report.Cluster.Name.Replace(",", ", ", StringComparison.Ordinal)}</h1>
-            <p class="origin">{seen} with EtcdHa {origin.ModuleVersion}. All times are UTC.</p>
+            <h1>{status.Cluster.Replace(",", ", ", StringComparison.Ordinal)}</h1>
+            <p class="origin">Created {ReportText.Moment(status.Time)} UTC {origin}. All times are UTC.</p>
             </header>
             <section id="summary" aria-label="Summary">
             <div class="tiles">
-            {Health(report)}{Changes(report.Summary)}{Files(report)}{Expiry(report.Summary)}</div>
-            {Findings(report)}{Join(report.Summary.Notes.Select(AsSentence).Select(Note))}</section>
+            {Health(facts)}{Changes(facts)}{Files(facts)}{Expiry(facts)}</div>
+            {Findings(status, facts)}{Join(notes)}</section>
 
             """);
     }
 
-    private static Markup Health(ClusterReport report)
+    private static Markup Health(ClusterFacts facts)
     {
-        ReportSummary summary = report.Summary;
-        string members = Plural.Of(report.Members.Count, "member");
-        string more = $"{summary.HealthyMembers} of {members} healthy, {report.Cluster.Quorum} needed for quorum";
-        return summary.Healthy switch
+        EtcdEndpointHealth?[] rows = [.. facts.Topology.Members.Select(member => MembersSection.HealthOf(facts, member))];
+        if (rows.All(row => row is null))
         {
-            true => Tile(Tone.Good, "Health", "Healthy", more),
-            false => Tile(Tone.Bad, "Health", "Unhealthy", more),
-            null => Tile(Tone.Doubtful, "Health", "Not checked", "see the reason below"),
-        };
+            return Tile(Tone.Doubtful, "Health", "Not checked", "see the reason below");
+        }
+
+        int healthy = rows.Count(row => row is { Healthy: true });
+        string more = $"{healthy} of {Plural.Of(rows.Length, "member")} healthy, {facts.Majority} needed for quorum";
+        return healthy == rows.Length ? Tile(Tone.Good, "Health", "Healthy", more) : Tile(Tone.Bad, "Health", "Unhealthy", more);
     }
 
-    private static Markup Changes(ReportSummary summary)
+    private static Markup Changes(ClusterFacts facts) => facts.Drift?.Steps.Count switch
     {
-        return summary.PendingChanges switch
+        null => Tile(Tone.Plain, "Pending changes", "Unknown", facts.DriftError ?? facts.Failure ?? NotRequested),
+        0 => Tile(Tone.Good, "Pending changes", "None", "the hosts match the topology"),
+        { } pending => Tile(Tone.Doubtful, "Pending changes", $"{pending}", "the hosts differ from the topology"),
+    };
+
+    private static Markup Files(ClusterFacts facts)
+    {
+        EtcdFileCheck[] files = [.. facts.Hosts.SelectMany(host => host.FileChecks)];
+        int invalid = files.Count(file => !file.Passed);
+        bool hasAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
+        string where = (hasAllHosts ? "on " : $"on {facts.Hosts.Count} of ") + Plural.Of(facts.Topology.Members.Count, "host");
+        if (files.Length == 0)
         {
-            null => Tile(Tone.Plain, "Pending changes", "Unknown", summary.PendingProblem ?? ""),
-            0 => Tile(Tone.Good, "Pending changes", "None", "the hosts match the topology"),
-            { } pending => Tile(Tone.Doubtful, "Pending changes", $"{pending}", "the hosts differ from the topology"),
-        };
+            return Tile(Tone.Doubtful, "Files", "Not inspected", facts.DriftError ?? facts.Failure ?? NotRequested);
+        }
+
+        if (invalid > 0)
+        {
+            return Tile(Tone.Bad, "Files", $"{invalid} of {files.Length} invalid", where);
+        }
+
+        return hasAllHosts
+            ? Tile(Tone.Good, "Files", $"All {files.Length} valid", where)
+            : Tile(Tone.Doubtful, "Files", $"{files.Length} valid", where);
     }
 
-    private static Markup Files(ClusterReport report)
-    {
-        (int valid, int all, int hosts) = (report.Summary.FilesValid, report.Files.Count, report.Summary.HostsSeen);
-        string where = (hosts == report.Members.Count ? "on " : $"on {hosts} of ") + Plural.Of(report.Members.Count, "host");
-        return all == 0 ? Tile(Tone.Doubtful, "Files", "Not inspected", where)
-            : valid == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} valid", where)
-            : valid == all ? Tile(Tone.Doubtful, "Files", $"{all} valid", where)
-            : Tile(Tone.Bad, "Files", $"{all - valid} of {all} invalid", where);
-    }
-
-    private static Markup Expiry(ReportSummary summary)
+    private static Markup Expiry(ClusterFacts facts)
     {
         const string Name = "First certificate expiry";
-        if (summary.FirstExpiry is not { } first)
+        (DateTimeOffset NotAfter, string What)[] all =
+        [
+            .. CertificatesSection.OnHosts(facts).Select(c => (c.Document.NotAfter, $"{c.Name} on {c.Member}")),
+            .. from host in facts.ControlPlane
+               from certificate in host.Certificates
+               where certificate.NotAfter is not null
+               select (certificate.NotAfter!.Value, $"{certificate.Name} on {host.Host}"),
+        ];
+        if (all.Length == 0)
         {
             return Tile(Tone.Doubtful, Name, "Unknown", "no certificates were found");
         }
 
-        Tone tone = first.Days < 0 ? Tone.Bad : first.Days < ReportSummarizer.FewDays ? Tone.Doubtful : Tone.Good;
-        string days = Plural.Of(Math.Abs(first.Days), "day");
-        string when = first.Days < 0 ? $"{days} ago" : $"in {days}";
-        return Tile(tone, Name, ReportText.Day(first.NotAfter), $"{when}: {first.Certificate} on {first.Member}");
+        (DateTimeOffset notAfter, string what) = all.MinBy(c => c.NotAfter);
+        int left = CertificatesSection.DaysLeft(notAfter, facts.Now);
+        string days = Plural.Of(Math.Abs(left), "day");
+        string when = left < 0 ? $"{days} ago" : $"in {days}";
+        return Tile(CertificatesSection.ToneOf(left), Name, ReportText.Day(notAfter), $"{when}: {what}");
     }
 
     private static Markup Tile(Tone tone, string name, string value, string more)
@@ -77,22 +98,28 @@ internal static class SummarySection
         return Of($"<div class=\"tile {Class(tone)}\"><p class=\"name\">{name}</p>{shown}<p class=\"more\">{more}</p></div>\n");
     }
 
-    private static Markup Findings(ClusterReport report) => report.Summary.Findings.Count + report.Advisories.Count == 0
-        ? Of($"<p class=\"nothing\">{State(Tone.Good, "Nothing needs attention.")}</p>\n")
-        : Of($"""
-            <h2>What needs attention</h2>
-            <ul class="findings">
-            {Join(report.Summary.Findings.Select(Finding))}{Join(report.Advisories.Select(Advisory))}</ul>
-
-            """);
+    private static Markup Findings(EtcdClusterStatus status, ClusterFacts facts)
+    {
+        // The image gives the version of a member that does not respond.
+        IEnumerable<string> advisories = status.Advisories.Union(
+            facts.OwnHosts.Select(host => host.Etcd.ManifestVersion).OfType<Version>().SelectMany(EtcdAdvisories.Of));
+        Markup[] items =
+        [
+            .. status.Findings.Where(f => f.IsProblem).OrderBy(f => f.Severity != EtcdFindingSeverity.Critical).Select(Finding),
+            .. advisories.Select(Advisory),
+        ];
+        return items.Length == 0
+            ? Of($"<p class=\"nothing\">{State(Tone.Good, "Nothing needs attention.")}</p>\n")
+            : Of($"<h2>What needs attention</h2>\n<ul class=\"findings\">\n{Join(items)}</ul>\n");
+    }
 
     private static Markup Advisory(string text) => Of($"<li>{State(Tone.Doubtful, "advisory")} <span>{text}</span></li>\n");
 
-    private static Markup Finding(ReportFinding finding)
+    private static Markup Finding(EtcdFinding finding)
     {
-        Markup state = finding.Severity == ReportSeverity.Problem ? State(Tone.Bad, "problem") : State(Tone.Doubtful, "warning");
-        Markup steps = Join(finding.NextSteps.Select(step => Of($"<br/>{step}")));
-        return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Text}{steps}</span></li>\n");
+        Markup state = finding.Severity == EtcdFindingSeverity.Critical ? State(Tone.Bad, "problem") : State(Tone.Doubtful, "warning");
+        Markup steps = Join(finding.Actions.Select(step => Of($"<br/>{step}")));
+        return Of($"<li>{state} <span><b>{finding.Member ?? "cluster"}</b>: {finding.Evidence}{steps}</span></li>\n");
     }
 
     private static string AsSentence(string note) => $"Note: {note.TrimEnd('.')}.";

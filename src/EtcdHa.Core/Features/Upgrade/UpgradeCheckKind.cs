@@ -1,7 +1,7 @@
-namespace EtcdHa;
+namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>The checks that run before an etcd upgrade.</summary>
-public enum EtcdUpgradeCheckKind
+internal enum UpgradeCheckKind
 {
     /// <summary>
     /// Reports the etcd versions that the upgrade passes through: one minor version at a time, plus any patch releases that etcd requires

@@ -1,0 +1,172 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Status;
+
+/// <summary>
+/// Reads <see cref="FactParts.Drift"/>. Its queries join the batch that inspects a host, so only the image digest needs another round
+/// trip. Private keys stay on the hosts.
+/// </summary>
+internal sealed class DriftReader(ClusterContext context)
+{
+    private static readonly HostQuery SystemQuery = new(KubeletFacts.AnswerFunction + """
+        if read -r kernel 2>/dev/null </proc/sys/kernel/osrelease; then printf 'about-kernel|%s\n' "$kernel"; fi
+        for file in /etc/os-release /usr/lib/os-release; do
+            [ -r "$file" ] || continue
+            while IFS='=' read -r name value; do
+                if [ "$name" = PRETTY_NAME ]; then printf 'about-system|%s\n' "$value"; fi
+            done <"$file"
+            break
+        done
+        { answer crictl version || :; } | while read -r name value; do
+            if [ "$name" = RuntimeVersion: ]; then printf 'about-runtime|%s\n' "$value"; fi
+        done
+        """.ReplaceLineEndings("\n"));
+
+    private readonly PlanRequest _request = new(context.Topology, context.Topology.Members, context.StagingPath, new());
+
+    // The topology does not describe the files that another tool has written.
+    private bool IsManaged => context.Topology.ManagedBy == EtcdManager.EtcdHa;
+
+    /// <summary>Returns the query for <see cref="ClusterFactsReader.ExtraQuery"/>.</summary>
+    public HostQuery QueryOf(EtcdMember member)
+    {
+        if (!IsManaged)
+        {
+            return SystemQuery;
+        }
+
+        // With these answers, the planner has nothing left to read from the host.
+        MemberTarget target = _request.Target(member);
+        IEnumerable<HostQuery> components = HostComponent.All.SelectMany(component => component.Queries(target));
+        return SystemQuery with { Needs = [.. components, MemberFacts.TextsOf(HostComponent.TextPaths(target))] };
+    }
+
+    /// <summary>Adds the drift to facts whose hosts have answered <see cref="QueryOf"/>.</summary>
+    public async Task<ClusterFacts> CompleteAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        facts = facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(host => CompleteAsync(host, facts.Now, cancellationToken))) };
+        if (ObstacleToPlan(facts) is { } obstacle)
+        {
+            return facts with { DriftError = obstacle };
+        }
+
+        var failures = new ConcurrentQueue<string>();
+        RunEvents events = RunEvents.Silent with { HostFailed = (member, error) => failures.Enqueue($"{member}: {error.Message}") };
+        try
+        {
+            var planner = new ClusterPlanner(context.With(events)) { Inspected = facts.Hosts };
+            EtcdPlan? plan = (await planner.PlanAsync(_request, cancellationToken)).CompletePlan;
+            return facts with { Drift = plan, DriftError = plan is null ? string.Join("; ", failures) : null };
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            return facts with { DriftError = e is EtcdHaException ? e.Message : "the timeout has expired" };
+        }
+    }
+
+    private string? ObstacleToPlan(ClusterFacts facts)
+    {
+        if (!IsManaged)
+        {
+            return "the cluster is read-only in EtcdHa";
+        }
+
+        if (facts.StagingError is not null)
+        {
+            return "the staging folder does not match the topology";
+        }
+
+        // Without certificates, the plan would list every file on the hosts as changed.
+        if (!new StagingFolder(context.StagingPath).HasCertificates)
+        {
+            return "the staging folder has no certificates to compare with";
+        }
+
+        return facts.Unreachable.Any() ? "not all hosts could be inspected" : null;
+    }
+
+    private async Task<InspectedHost> CompleteAsync(InspectedHost host, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        HostAnswer answer = host.Answer!;
+        MemberTarget target = _request.Target(host.Member) with { HostName = host.HostName };
+        return host with
+        {
+            OperatingSystem = answer.Value("about-system")?.Trim('"', '\''),
+            Kernel = answer.Value("about-kernel"),
+            CriVersion = answer.Value("about-runtime"),
+            FileChecks = IsManaged ? FileChecks(target, answer, host.Etcd.Manifest, now) : [],
+            ImageDigest = await FactLimits.OrAsync(DigestAsync(host, cancellationToken), _ => null),
+        };
+    }
+
+    private async Task<(string Digest, string Tool)?> DigestAsync(InspectedHost host, CancellationToken cancellationToken)
+    {
+        if (host is not { Image: { } image, Kubelet: { } kubelet })
+        {
+            return null;
+        }
+
+        HostSession session = await context.Hosts.OpenAsync(host.Member, cancellationToken);
+        return await ImagePuller.DigestAsync(session, image, kubelet, cancellationToken);
+    }
+
+    private static List<EtcdFileCheck> FileChecks(MemberTarget target, HostAnswer answer, string? manifest, DateTimeOffset now)
+    {
+        List<EtcdFileCheck> rows = [.. answer.Of(MemberFilesChecker.Query(target, target.Expected(), now)).Select(file => file.Row)];
+
+        // The --initial-cluster* flags keep their values from the member's first start, so they are not drift.
+        string desired = BootstrapFlags.Keep(target.Topology, target.Manifest, manifest);
+        Add(StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access), answer.State));
+        try
+        {
+            Add(answer.Of(KubeletInstaller.Query(target, target.Kubelet)).Changes);
+        }
+        catch (EtcdHostException e)
+        {
+            rows.Add(Row(target, MemberSteps.KubeletUnit, [e.Message], PathState.Absent));
+        }
+
+        return rows;
+
+        // The static pod folder and the kubelet's drop-in folder are left out, because they need no particular owner or mode.
+        void Add(IEnumerable<StepChange> changes)
+        {
+            foreach (StepChange change in changes)
+            {
+                string[] findings = change.Change == EtcdChange.Unchanged ? [] : [change.Reason];
+                if (change.Step is FileStep or DirectoryStep { Enforce: true })
+                {
+                    rows.Add(Row(target, change.Path, findings, answer.State.Paths[change.Step.Target]));
+                }
+                else if (change.Step is UnitStep && findings.Length > 0)
+                {
+                    rows.Add(Row(target, change.Path, findings, PathState.Absent));
+                }
+            }
+        }
+    }
+
+    private static EtcdFileCheck Row(MemberTarget target, string path, string[] findings, PathState found) => new()
+    {
+        Topology = target.Topology,
+        Member = target.Member,
+        StagingPath = target.StagingPath,
+        HostName = target.HostName,
+        Path = path,
+        IsExpected = true,
+        Passed = findings.Length == 0,
+        Findings = findings,
+        Owner = found.Kind == PathKind.Absent ? null : found.Owner,
+        Mode = found.Kind == PathKind.Absent ? null : StepChange.Octal(found.Mode),
+        Sha256 = found.Kind == PathKind.File ? found.Sha256 : null,
+    };
+}

@@ -1,0 +1,107 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Documents.Pki;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Tests.Features.Status;
+
+public sealed class DriftFindingTests
+{
+    private static readonly ClusterFacts Healthy = DetailedFacts.Healthy();
+
+    [Fact]
+    public void Hosts_that_match_the_topology_have_no_problem() => Assert.Empty(Problems(Healthy));
+
+    [Fact]
+    public void Another_image_is_found_without_the_details()
+    {
+        EtcdFinding finding = Assert.Single(Problems(WithOtherImage(ModelFacts.Of(DetailedFacts.Model))));
+
+        Assert.Equal((ImageDiffers, "infra2"), (finding.Id, finding.Member));
+        Assert.Equal("Import-EtcdCluster", finding.Actions[0].Cmdlet);
+    }
+
+    [Theory]
+    [InlineData(nameof(Unfinished.UpgradeHoldsLast))]
+    [InlineData(nameof(Unfinished.CaRotationHere))]
+    [InlineData(nameof(Unfinished.CaRotationElsewhere))]
+    public void An_unfinished_operation_explains_differences(string operation)
+    {
+        ClusterFacts facts = DetailedFacts.Healthy(DetailedFacts.Model with { Unfinished = Enum.Parse<Unfinished>(operation) });
+
+        Assert.DoesNotContain(Problems(WithOtherCa(WithOtherImage(facts))), f => f.Id is ImageDiffers or HostsDiffer);
+    }
+
+    [Fact]
+    public void A_read_only_cluster_may_have_any_image()
+        => Assert.Empty(Problems(WithOtherImage(Healthy with { Topology = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm } })));
+
+    [Fact]
+    public void A_host_that_trusts_another_CA_is_found_without_the_details()
+        => Assert.Contains(Problems(WithOtherCa(ModelFacts.Of(DetailedFacts.Model))), f => f.Id == HostsDiffer);
+
+    [Fact]
+    public void Different_kubelets_and_digests_show_both_values() => Wording.Approve(Problems(OnLast(
+        Healthy, host => host with { Kubelet = host.Kubelet! with { Version = "v1.32.0" }, ImageDigest = ("sha256:b", "crictl") }))
+        .Select(f => $"{f.Id}: {f.Evidence}"));
+
+    [Fact]
+    public void An_invalid_file_and_pending_changes_recommend_an_installation()
+    {
+        ClusterFacts facts = OnLast(
+            Healthy with { Drift = DetailedFacts.Plan(Healthy, DetailedFacts.Step(Healthy, 2)) },
+            host => host with { FileChecks = [DetailedFacts.File(Healthy, host, MemberSteps.ManifestPath, "content differs")] });
+
+        EtcdFinding[] findings = Problems(facts);
+
+        Assert.Equal([FileInvalid, ChangesPending], findings.Select(f => f.Id));
+        Assert.All(findings, f => Assert.Equal(["Import-EtcdCluster", "Install-EtcdCluster"], f.Actions.Select(a => a.Cmdlet)));
+    }
+
+    [Fact]
+    public void An_unverified_newest_backup_recommends_another_backup()
+    {
+        EtcdBackup backup = DetailedFacts.Backup(Healthy, 1);
+        backup = backup with { Snapshot = backup.Snapshot with { HashCheck = EtcdSnapshotHashCheck.Mismatch } };
+
+        EtcdFinding finding = Assert.Single(Problems(Healthy with { Backups = [backup] }), f => f.Id == BackupUnverified);
+
+        Assert.Equal("Backup-EtcdCluster", Assert.Single(finding.Actions).Cmdlet);
+    }
+
+    [Fact]
+    public void The_member_list_shows_alarms_and_inconsistent_data()
+    {
+        EtcdQuorumMember[] members = [.. Healthy.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["CORRUPT"] } })];
+        ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }) with
+        {
+            Comparison = [.. Healthy.Comparison.Select(row => row.Name == "infra2" ? row with { State = EtcdDataState.Inconsistent } : row)],
+        };
+
+        IReadOnlyList<EtcdMemberStatus> rows = MemberStatuses.Of(facts);
+
+        Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent], rows.Select(r => r.Consistency));
+        Assert.All(rows, row => Assert.Equal(["CORRUPT"], row.Alarms));
+        Wording.Mentions(rows[2].Reason, "CORRUPT", "differs");
+    }
+
+    private static EtcdFinding[] Problems(ClusterFacts facts) => [.. ClusterDiagnosis.Of(facts).Where(f => f.IsProblem)];
+
+    private static ClusterFacts OnLast(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+        => facts.WithHosts(host => host.Member.Name == "infra2" ? change(host) : host);
+
+    private static ClusterFacts WithOtherImage(ClusterFacts facts) => OnLast(facts, host => host with
+    {
+        Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("etcd:3.5.16-0", "etcd:3.5.16-1", StringComparison.Ordinal) },
+    });
+
+    private static ClusterFacts WithOtherCa(ClusterFacts facts) => OnLast(facts, host => host with
+    {
+        Certificates = host.Certificates.ToDictionary(
+            file => file.Key,
+            file => file.Key == KubeadmCertificates.CaName ? file.Value with { Pem = file.Value.Pem + Make.Authority().Pem } : file.Value),
+    });
+}
