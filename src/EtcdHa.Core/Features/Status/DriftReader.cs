@@ -7,17 +7,19 @@ using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>
-/// Reads <see cref="FactParts.Drift"/>. Its queries join the batch that inspects a host, so only the image digest needs another round
-/// trip. Private keys stay on the hosts.
+/// Reads <see cref="FactParts.Drift"/>. Its queries join the batch that inspects a host, so only an unusual image or runtime needs
+/// another round trip. Private keys stay on the hosts.
 /// </summary>
 internal sealed class DriftReader(ClusterContext context)
 {
-    private static readonly HostQuery SystemQuery = new(KubeletFacts.AnswerFunction + """
+    private readonly HostQuery _system = new(KubeletFacts.AnswerFunction + $$"""
         if read -r kernel 2>/dev/null </proc/sys/kernel/osrelease; then printf 'about-kernel|%s\n' "$kernel"; fi
         for file in /etc/os-release /usr/lib/os-release; do
             [ -r "$file" ] || continue
@@ -28,6 +30,9 @@ internal sealed class DriftReader(ClusterContext context)
         done
         { answer crictl version || :; } | while read -r name value; do
             if [ "$name" = RuntimeVersion: ]; then printf 'about-runtime|%s\n' "$value"; fi
+        done
+        { answer crictl images -q --no-trunc {{PosixShell.Quote(EtcdImage.For(context.Topology))}} || :; } | while read -r digest; do
+            printf 'about-digest|%s\n' "$digest"
         done
         """.ReplaceLineEndings("\n"));
 
@@ -41,13 +46,13 @@ internal sealed class DriftReader(ClusterContext context)
     {
         if (!IsManaged)
         {
-            return SystemQuery;
+            return _system;
         }
 
         // With these answers, the planner has nothing left to read from the host.
         MemberTarget target = _request.Target(member);
         IEnumerable<HostQuery> components = HostComponent.All.SelectMany(component => component.Queries(target));
-        return SystemQuery with { Needs = [.. components, MemberFacts.TextsOf(HostComponent.TextPaths(target))] };
+        return _system with { Needs = [.. components, MemberFacts.TextsOf(HostComponent.TextPaths(target))] };
     }
 
     /// <summary>Adds the drift to facts whose hosts have answered <see cref="QueryOf"/>.</summary>
@@ -113,6 +118,13 @@ internal sealed class DriftReader(ClusterContext context)
         if (host is not { Image: { } image, Kubelet: { } kubelet })
         {
             return null;
+        }
+
+        // The batch has the digest of the topology's image, from the runtime that crictl uses by default.
+        bool isUsual = image == EtcdImage.For(context.Topology) && kubelet.Runtimes.Count <= 1;
+        if (isUsual && ImageTool.DigestIn(host.Answer!.Value("about-digest") ?? "") is { } digest)
+        {
+            return (digest, "crictl");
         }
 
         HostSession session = await context.Hosts.OpenAsync(host.Member, cancellationToken);

@@ -31,10 +31,12 @@ public sealed class DriftReaderTests
 
         ClusterFacts facts = await ReadAsync(cluster);
 
-        // The round trips in between find out why this member's etcd does not run. The planner runs after the last one.
-        string[] outputs = [.. cluster.Host.Traffic.Skip(built).Select(t => Encoding.UTF8.GetString(t.Result!.Output.Span))];
-        Wording.Mentions(outputs[0], "kubelet|", "about-kernel|", "found|");
-        Wording.Mentions(outputs[^1], new string('e', 64));
+        // Later round trips only find out why this member's etcd does not run.
+        string batch = Encoding.UTF8.GetString(cluster.Host.Traffic.Skip(built).First().Result!.Output.Span);
+        Wording.Mentions(batch, "kubelet|", "about-kernel|", "about-digest|", "found|");
+        int read = cluster.Host.Traffic.Count;
+        await new DriftReader(cluster.Context()).CompleteAsync(facts, TestContext.Current.CancellationToken);
+        Assert.Equal(read, cluster.Host.Traffic.Count);
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.Empty(cluster.Failures);
         Assert.Empty(DriftFindings.Of(new(facts)));
@@ -77,6 +79,7 @@ public sealed class DriftReaderTests
     public async Task A_change_on_the_host_is_a_finding_in_its_row_and_a_pending_change()
     {
         await using TestCluster cluster = await BuiltAsync();
+        InstallCrictl(cluster.Host);
         string manifest = EtcdManifest.Write(cluster.Topology, cluster.Member);
         cluster.Host.Write(
             MemberSteps.ManifestPath, manifest.Replace(EtcdImage.For(cluster.Topology), "registry.example/etcd:1", StringComparison.Ordinal), "600");
@@ -91,6 +94,7 @@ public sealed class DriftReaderTests
         Assert.Equal(3, facts.Drift?.Steps.Count);
         Assert.Contains(DriftFindings.Of(new(facts)), f => f.Id == EtcdFindingId.ChangesPending);
         Assert.Equal("registry.example/etcd:1", facts.Hosts[0].Image);
+        Assert.NotNull(facts.Hosts[0].ImageDigest);
     }
 
     [Fact]

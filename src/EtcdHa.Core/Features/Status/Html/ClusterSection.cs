@@ -37,7 +37,8 @@ internal static class ClusterSection
                 ("Extra environment", Several(topology, topology.ExtraEnvs, member => member.ExtraEnvs, variable => variable.Name))));
     }
 
-    private static Markup Several<T>(EtcdTopology topology, IEnumerable<T> shared, Func<EtcdMember, IEnumerable<T>> own, Func<T, string> show)
+    private static Markup Several<T>(
+        EtcdTopology topology, IEnumerable<T> shared, Func<EtcdMember, IEnumerable<T>> own, Func<T, string> show)
     {
         string[] values = [.. shared.Select(show), .. topology.Members.SelectMany(m => own(m).Select(value => $"{m.Name}: {show(value)}"))];
         return values.Length == 0 ? Text("none") : Lines([.. values.Select(Code)]);
