@@ -16,23 +16,19 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
 {
     /// <summary>Queries the status of one cluster. If the query fails, the status has the state Unknown and gives the reason.</summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
-        => ClusterStatus.Of(await TryReadFactsAsync(topology, stagingPath, cancellationToken));
-
-    /// <summary>Like <see cref="ReadFactsAsync"/>, but any error becomes the facts' <see cref="ClusterFacts.Failure"/>.</summary>
-    public async Task<ClusterFacts> TryReadFactsAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Limits.Cluster);
         try
         {
             // Use WaitAsync, so that the timeout applies even if the status query ignores its cancellation token.
-            return await ReadFactsAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
+            return ClusterStatus.Of(await ReadFactsAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token));
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             string reason = FactLimits.Describe(e, options.Limits.Cluster);
             ClusterFacts nothing = new(topology, new(stagingPath), [], clock.GetUtcNow()) { Failure = reason, Backups = options.Backups };
-            return nothing.With(ClusterView.NotQueried(topology, reason));
+            return ClusterStatus.Of(nothing.With(ClusterView.NotQueried(topology, reason)));
         }
     }
 

@@ -20,13 +20,13 @@ internal static class ErrorAdvice
         or UpgradeRefused or DataComparisonFailed or RestoreMemberListMismatch or ForceNewClusterSet or MemberListChanged
         or PeerCertificateExpired || ErrorProposals.Exist(error) || AccessFindings.IsAuthError(error.Message);
 
-    public static void Add(EtcdHaException error, ClusterFacts facts)
+    public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {
-        var advice = new Advice(facts);
-        error.Findings = ClusterDiagnosis.Of(facts);
+        var advice = new Advice((ClusterFacts)status.Facts!);
+        error.Findings = status.Findings;
         EtcdAction[] steps =
         [
-            .. advice.Actions(ErrorProposals.For(advice, error)).Concat(ClusterDiagnosis.NextSteps(error.Findings))
+            .. advice.Actions(ErrorProposals.For(advice, error)).Concat(status.NextSteps)
                 .DistinctBy(step => step.Command.Length > 0 ? step.Command : step.Description).Take(MaxSteps),
         ];
         if (steps.Length > 0)

@@ -266,7 +266,7 @@ internal sealed class ClusterWork(
         (pipeline as ClusterPipeline)?.Fail();
         if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
-            ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).TryReadFactsAsync(current, stagingPath, cancellationToken));
+            ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).ReadAsync(current, stagingPath, cancellationToken));
         }
     }
 

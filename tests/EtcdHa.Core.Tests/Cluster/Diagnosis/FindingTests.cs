@@ -280,7 +280,7 @@ public sealed class FindingTests
     {
         EtcdClusterException error = new(EtcdError.DefragmentationTooSlow, "infra0", 90);
 
-        ErrorAdvice.Add(error, Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } });
+        ErrorAdvice.Add(error, ClusterStatus.Of(Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } }));
 
         Assert.Equal(isRecommended, error.RecommendedAction.Contains("Optimize-EtcdDatabase", StringComparison.Ordinal));
     }
@@ -291,7 +291,7 @@ public sealed class FindingTests
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
         EtcdHostException error = new(EtcdError.DataDirectoryReplaced, "infra0", 1, "/data") { Subject = facts.Topology.Members[0] };
 
-        ErrorAdvice.Add(error, facts);
+        ErrorAdvice.Add(error, ClusterStatus.Of(facts));
 
         Assert.DoesNotContain("Stop-EtcdMember", error.RecommendedAction, StringComparison.Ordinal);
     }
@@ -336,7 +336,7 @@ public sealed class FindingTests
     {
         var error = new EtcdHostException(EtcdError.MemberDataMissing, "host", "infra2");
 
-        ErrorAdvice.Add(error, ModelFacts.Of(new([Up, Up, Wiped])));
+        ErrorAdvice.Add(error, ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Wiped]))));
 
         Assert.True(ErrorAdvice.Applies(error));
         Assert.Contains(error.Findings, f => f.Id == MemberDataLost);
