@@ -2258,294 +2258,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Compare-EtcdData</command:name>
-      <command:verb>Compare</command:verb>
-      <command:noun>EtcdData</command:noun>
-      <maml:description>
-        <maml:para>Checks for data corruption by comparing the members' hashes of all keys at the same revision.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>A member with inconsistent data still responds normally. If a majority of the members have the same hash, the cmdlet identifies any member whose hash differs. You can replace that member's data with Repair-EtcdMember. If no hash is shared by a majority, the cmdlet cannot tell which data is correct. A member that does not respond is reported as Unknown.</maml:para>
-      <maml:para>The check is expensive, because it reads every key on every member. Running it once a day is usually enough. The cmdlet changes nothing.</maml:para>
-      <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Compare-EtcdData</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdDataComparison</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of comparing one member's data with the other members' data. The comparison uses each member's hash of all its etcd keys at the same revision.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Check the data after a power failure ----------</maml:title>
-        <dev:code>$topology | Compare-EtcdData</dev:code>
-        <dev:remarks>
-          <maml:para>Returns one row for each member.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Repair a member whose data differs ----------</maml:title>
-        <dev:code>$topology | Compare-EtcdData | Where-Object State -eq Inconsistent | Repair-EtcdMember</dev:code>
-        <dev:remarks>
-          <maml:para>Prompts for confirmation before the repair.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>etcd maintenance</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Copy-EtcdBackup</command:name>
       <command:verb>Copy</command:verb>
       <command:noun>EtcdBackup</command:noun>
@@ -4150,784 +3862,11 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Export-EtcdReport</command:name>
-      <command:verb>Export</command:verb>
-      <command:noun>EtcdReport</command:noun>
-      <maml:description>
-        <maml:para>Creates an audit report of a cluster as an HTML page or a JSON file.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The cmdlet inspects every host and queries every etcd member. It changes nothing on the hosts. The report starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first.</maml:para>
-      <maml:para>After the summary, the report shows the topology, the member and cluster IDs, and each member's health, Raft term and Raft index. It shows the digest of the etcd image and the versions of etcd, the kubelet and the container runtime. For each certificate, it lists the serial number, names and expiration date. For each inspected file, it lists the hash, owner and mode. The report also records who created it, where and when.</maml:para>
-      <maml:para>The report contains no secrets. For private key files, it shows only hashes. For extra environment variables, it shows only the names. Passwords in etcd's extra arguments are omitted. The HTML page is self-contained and works offline.</maml:para>
-      <maml:para>Unless you use -NoSchema, the cmdlet writes the JSON schema etcd-report.schema.json next to the JSON report. Future reports may have additional JSON properties. Existing properties are not removed or renamed unless the major number of the report's schemaVersion changes.</maml:para>
-      <maml:para>If a host cannot be inspected, the cmdlet writes an error, and the report shows the reason. If no etcd client certificate is available, the cmdlet skips the health check and writes a warning. To provide a client certificate, use -CaPath, -CertificatePath and -KeyPath. The report always covers the whole cluster.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Export-EtcdReport</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The path of the report. Wildcards are not expanded. With -Format Both, the files get the extensions .html and .json.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Format</maml:name>
-          <maml:description>
-            <maml:para>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Both</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdReportFormat</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdReportFormat</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>none</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>NoSchema</maml:name>
-          <maml:description>
-            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CertificatePath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. The default is the healthcheck-client certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client key, in PEM format. The default is the healthcheck-client key in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Overwrites existing files.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PassThru</maml:name>
-          <maml:description>
-            <maml:para>Returns the files that were written.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Export-EtcdReport</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The path of the report. Wildcards are not expanded. With -Format Both, the files get the extensions .html and .json.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Format</maml:name>
-          <maml:description>
-            <maml:para>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Both</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdReportFormat</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdReportFormat</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Auto</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>none</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>NoSchema</maml:name>
-          <maml:description>
-            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CertificatePath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. The default is the healthcheck-client certificate in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the client key, in PEM format. The default is the healthcheck-client key in the staging folder.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the staging folder</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Force</maml:name>
-          <maml:description>
-            <maml:para>Overwrites existing files.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PassThru</maml:name>
-          <maml:description>
-            <maml:para>Returns the files that were written.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The path of the report. Wildcards are not expanded. With -Format Both, the files get the extensions .html and .json.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Format</maml:name>
-        <maml:description>
-          <maml:para>The format: Html, Json or Both. Auto selects Json for a .json file, and Html otherwise.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdReportFormat</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdReportFormat</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>BackupPath</maml:name>
-        <maml:description>
-          <maml:para>Folders that contain backups to list in the report. Wildcards are allowed. Default: none.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>NoSchema</maml:name>
-        <maml:description>
-          <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CaPath</maml:name>
-        <maml:description>
-          <maml:para>The path of the CA certificate, in PEM format. The default is the CA certificate in the staging folder.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>from the staging folder</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CertificatePath</maml:name>
-        <maml:description>
-          <maml:para>The path of the client certificate, in PEM format. The default is the healthcheck-client certificate in the staging folder.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>from the staging folder</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPath</maml:name>
-        <maml:description>
-          <maml:para>The path of the client key, in PEM format. The default is the healthcheck-client key in the staging folder.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>from the staging folder</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Force</maml:name>
-        <maml:description>
-          <maml:para>Overwrites existing files.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>PassThru</maml:name>
-        <maml:description>
-          <maml:para>Returns the files that were written.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>System.IO.FileInfo</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Create an HTML report and a JSON report ----------</maml:title>
-        <dev:code>$topology | Export-EtcdReport -Path ./report.html -Format Both</dev:code>
-        <dev:remarks>
-          <maml:para>Writes report.html, report.json and the schema.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Create a report without a staging folder ----------</maml:title>
-        <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key</dev:code>
-        <dev:remarks>
-          <maml:para>Connects to the etcd members with the client certificate in client.crt.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 3: Find certificates that expire in the next 90 days ----------</maml:title>
-        <dev:code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</dev:code>
-        <dev:remarks>
-          <maml:para>Reads the JSON report and filters its certificates.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Export-EtcdStatus</command:name>
       <command:verb>Export</command:verb>
       <command:noun>EtcdStatus</command:noun>
       <maml:description>
-        <maml:para>Exports the status of clusters for monitoring, as JSON, Prometheus metrics, or Nagios plugin output.</maml:para>
+        <maml:para>Exports the status of clusters as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4937,6 +3876,7 @@
       <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
       <maml:para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated.</maml:para>
       <maml:para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If there are several clusters, one more line follows for each cluster that is not Ok.</maml:para>
+      <maml:para>The HTML report covers one cluster, and is a self-contained page that works offline. It starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first. It then shows the members, hosts, backups, pending changes, certificates, topology and files. For a complete report, use Get-EtcdCluster -Detailed. The report contains no secrets: private keys appear only as hashes, extra environment variables only by name, and passwords in etcd's extra arguments are omitted.</maml:para>
       <maml:para>See about_EtcdHa_UnattendedJobs.</maml:para>
     </maml:description>
     <command:syntax>
@@ -4957,12 +3897,13 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Format</maml:name>
           <maml:description>
-            <maml:para>The output format: Json, Prometheus or Nagios.</maml:para>
+            <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Prometheus</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Nagios</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
           </command:parameterValueGroup>
           <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
           <dev:type>
@@ -5034,7 +3975,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Format</maml:name>
         <maml:description>
-          <maml:para>The output format: Json, Prometheus or Nagios.</maml:para>
+          <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
         <dev:type>
@@ -5145,6 +4086,14 @@
         <dev:code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Json | ConvertFrom-Json</dev:code>
         <dev:remarks>
           <maml:para>The output always has the same keys, even if values are unknown.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Create a report for a ticket or an audit ----------</maml:title>
+        <dev:code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path ./report.html</dev:code>
+        <dev:remarks>
+          <maml:para>Writes one HTML page.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5596,285 +4545,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Get-EtcdAlarm</command:name>
-      <command:verb>Get</command:verb>
-      <command:noun>EtcdAlarm</command:noun>
-      <maml:description>
-        <maml:para>Gets the active alarms of a cluster. Each alarm shows the affected member, what the alarm means, and how to fix it.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>An alarm on one member blocks writes on the whole cluster. An alarm stays active until it is cleared, even if its cause is gone. If there is no alarm, the cmdlet returns nothing. The cmdlet does not change the cluster.</maml:para>
-      <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdAlarm</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdAlarm</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>An active alarm in a running cluster. An alarm on one member blocks writes on all members.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Check for alarms ----------</maml:title>
-        <dev:code>$topology | Get-EtcdAlarm</dev:code>
-        <dev:remarks>
-          <maml:para>Lists the active alarms. A NoSpace alarm means that a member's database has reached its quota. A Corrupt alarm means that a member's data differs from the other members' data.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>etcd maintenance</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Get-EtcdBackup</command:name>
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackup</command:noun>
@@ -6288,7 +4958,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each copy of each certificate, sorted by expiration date. It checks the certificates in the staging folder, the certificates on the etcd hosts, and the certificates that the API servers use to connect to etcd. On an etcd host, the cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default paths.</maml:para>
+      <maml:para>The cmdlet returns one row for each copy of each certificate. The rows of a cluster are sorted by expiration date. It checks the certificates in the staging folder and on the etcd hosts, and those that the API servers use to connect to etcd. On an etcd host, the cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default paths.</maml:para>
       <maml:para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
       <maml:para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host, the cmdlet warns that the client certificate of the API servers was not checked.</maml:para>
       <maml:para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
@@ -6339,7 +5009,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -6347,6 +5017,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -6461,7 +5155,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -6469,6 +5163,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -6584,7 +5302,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -6592,6 +5310,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -6760,8 +5502,9 @@
       <maml:para>A cluster of n voting members needs n / 2 + 1 healthy voting members for quorum.</maml:para>
       <maml:para>The State property has one of five values. Ok means that all members are healthy, the cluster tolerates the failure of a member, and no check failed or found a problem. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one more member failure would stop the cluster, or that a problem is critical. NoQuorum means that the cluster has lost quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</maml:para>
       <maml:para>Through etcd, the cmdlet checks the quorum, each member's health and lag, the alarms, the database quota, and whether all members have the same data. Over SSH, it checks each host's free disk space, data files, certificates and keys, kubelet, dangerous etcd flags and unfinished operations, and whether the followers can reach each other. It also checks the scheduled backups and the API servers' client certificates, if the topology has them. A check that was skipped or has failed is listed with the reason.</maml:para>
+      <maml:para>With -Detailed, the cmdlet also compares each host's files with the topology, determines the pending changes, and compares the kubelet versions and image digests of the hosts. Pipe that result to Export-EtcdStatus -Format Html for a report.</maml:para>
       <maml:para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose Condition is true, and then run the cmdlet again.</maml:para>
-      <maml:para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
+      <maml:para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the queries of other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -6823,12 +5566,12 @@
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>20s</dev:defaultValue>
+          <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
+          <maml:name>ClusterThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of clusters to query in parallel.</maml:para>
+            <maml:para>The maximum number of clusters to query in parallel. Results keep the order of the pipeline.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -6836,6 +5579,151 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>32</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Detailed</maml:name>
+          <maml:description>
+            <maml:para>Also checks each host's files, pending changes, kubelet version and image digest. The HTML report of Export-EtcdStatus shows them.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThroughSsh</maml:name>
+          <maml:description>
+            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Timeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to query in parallel. Results keep the order of the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>32</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -6900,6 +5788,18 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Detailed</maml:name>
+        <maml:description>
+          <maml:para>Also checks each host's files, pending changes, kubelet version and image digest. The HTML report of Export-EtcdStatus shows them.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
@@ -6946,12 +5846,12 @@
           <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>20s</dev:defaultValue>
+        <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
+        <maml:name>ClusterThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of clusters to query in parallel.</maml:para>
+          <maml:para>The maximum number of clusters to query in parallel. Results keep the order of the pipeline.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -6959,6 +5859,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>32</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -7423,6 +6335,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet combines etcd's member list with information from the hosts. The state of a member shows whether the member has never started, fails at every start, is down, or has lost its data. The state also identifies learners that are waiting for promotion. A member is listed even if it is missing from etcd's member list or from the topology.</maml:para>
+      <maml:para>The Alarms property has the active alarms. The Consistency property shows whether the member has the same data as the majority: the cmdlet compares the members' hashes of all keys at the same revision. A member with inconsistent data still responds normally. If no hash is shared by a majority, the value is NoMajority, and the cmdlet cannot tell which data is correct. The Reason column shows alarms and inconsistent data.</maml:para>
       <maml:para>Pipe the output to Format-List * to see more properties, such as the IDs, the peer URLs and the etcd container. These properties also show whether the etcd data on the host belongs to the member. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
@@ -7695,6 +6608,14 @@
       <command:example>
         <maml:title>---------- Example 2: Repair a member that has lost its data ----------</maml:title>
         <dev:code>$topology | Get-EtcdMember | Where-Object State -EQ DataLost | Repair-EtcdMember</dev:code>
+        <dev:remarks>
+          <maml:para>Prompts for confirmation before the repair.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Repair a member whose data differs from the majority's ----------</maml:title>
+        <dev:code>$topology | Get-EtcdMember | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember</dev:code>
         <dev:remarks>
           <maml:para>Prompts for confirmation before the repair.</maml:para>
           <maml:para></maml:para>
@@ -8636,7 +7557,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -8644,6 +7565,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -8735,7 +7680,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -8743,6 +7688,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -9065,112 +8034,6 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Get-EtcdStaging</command:name>
-      <command:verb>Get</command:verb>
-      <command:noun>EtcdStaging</command:noun>
-      <maml:description>
-        <maml:para>Lists staging folders, and shows each folder's cluster, private keys, snapshots and certificate expiration dates.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>A staging folder is a folder on the workstation. It holds a cluster's configurations, certificates and keys before they are copied to the hosts. You can pipe the output of Get-EtcdStaging to any cmdlet that takes a topology and a staging folder.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Get-EtcdStaging</maml:name>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folders, or topology files that have their staging folder next to them. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all staging folders in the current location</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folders, or topology files that have their staging folder next to them. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all staging folders in the current location</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>System.String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdStaging</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A staging folder and its contents.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Find staging folders ----------</maml:title>
-        <dev:code>Get-EtcdStaging</dev:code>
-        <dev:remarks>
-          <maml:para>Returns one row for each staging folder in the current location.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Check the cluster of a staging folder ----------</maml:title>
-        <dev:code>Get-EtcdStaging ./etcd-staging | Test-EtcdClusterHealth</dev:code>
-        <dev:remarks>
-          <maml:para>Returns the health of the cluster that the folder belongs to.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -10003,7 +8866,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to inspect in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to inspect in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -10011,6 +8874,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
@@ -10135,7 +9010,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to inspect in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to inspect in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -10143,6 +9018,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
@@ -10304,7 +9191,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to inspect in parallel.</maml:para>
+          <maml:para>The maximum number of hosts of each cluster to inspect in parallel.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -10312,6 +9199,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -18199,7 +17098,7 @@
       <maml:para>When data is deleted, etcd keeps the freed space inside its database file for reuse. Defragmentation returns that space to the file system. A member does not respond while it is being defragmented, so the cmdlet defragments a member only while all other members are healthy. The leader is defragmented last, after it has transferred the leadership to another member. If defragmentation fails on one member, the cmdlet skips the remaining members.</maml:para>
       <maml:para>By default, the cmdlet defragments a database if its free space is at least 45% of its size and at least 100 MiB. A database that has grown beyond 80% of its quota is defragmented earlier, as soon as more than 20% of it is free. A member whose database has too little free space is skipped and reported as Unchanged.</maml:para>
       <maml:para>During defragmentation, etcd copies its data to a new database file next to the old file. The cmdlet does not defragment a member whose disk has no room for the new file.</maml:para>
-      <maml:para>The kubelet restarts etcd if etcd does not respond for 80 seconds. The cmdlet therefore refuses to defragment a running member if it expects the defragmentation to take more than 60 seconds. The estimate is based on how fast the first member was defragmented. If the cmdlet refuses, use -Offline. With -Offline, the cmdlet stops etcd, defragments the database with a tool from the etcd image, and starts etcd again.</maml:para>
+      <maml:para>The kubelet restarts etcd if etcd does not respond for 80 seconds. The cmdlet therefore refuses to defragment a running member if it expects the defragmentation to take more than 60 seconds. The estimate is based on how fast the first member was defragmented. If the cmdlet refuses, use -Offline. With -Offline, the cmdlet stops etcd, defragments the database with a tool from the etcd image, and starts etcd again. The host needs ctr, podman or docker to run that tool.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
     </maml:description>
@@ -20409,7 +19308,15 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Remove all private keys ----------</maml:title>
+        <maml:title>---------- Example 1: See which secrets a staging folder has ----------</maml:title>
+        <dev:code>Remove-EtcdStaging ./etcd-staging -WhatIf</dev:code>
+        <dev:remarks>
+          <maml:para>Shows whether the folder has the CA key, the number of member keys, and the names of the snapshots. Removes nothing.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Remove all private keys ----------</maml:title>
         <dev:code>Remove-EtcdStaging ./etcd-staging</dev:code>
         <dev:remarks>
           <maml:para>Prompts for confirmation, then removes all private keys.</maml:para>
@@ -20417,7 +19324,7 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Keep the key of the CA ----------</maml:title>
+        <maml:title>---------- Example 3: Keep the key of the CA ----------</maml:title>
         <dev:code>Remove-EtcdStaging ./etcd-staging -KeepCaKey -Confirm:$false</dev:code>
         <dev:remarks>
           <maml:para>Removes the members' keys without a prompt.</maml:para>
@@ -20460,7 +19367,7 @@
     <maml:description>
       <maml:para>The cmdlet removes the member from the cluster and adds it again. The member then copies the data from the other members. Its old data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</maml:para>
       <maml:para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If a member is down but still has its data, start the member instead of repairing it.</maml:para>
-      <maml:para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of the majority (see Compare-EtcdData). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</maml:para>
+      <maml:para>The cmdlet refuses to repair a healthy member, unless that member's data files were deleted, or its data differs from the data of the majority (see Get-EtcdMember). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</maml:para>
       <maml:para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new host.</maml:para>
       <maml:para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated topology is in the Topology property of the object that this cmdlet returns.</maml:para>
@@ -25308,7 +24215,7 @@
       <maml:para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing certificates, and any files in the static pod manifest folder.</maml:para>
       <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</maml:para>
       <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
-      <maml:para>All hosts of one cluster are checked at the same time, even if the number of hosts exceeds -ThrottleLimit.</maml:para>
+      <maml:para>All hosts of one cluster are checked at the same time.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25371,18 +24278,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Detailed</maml:name>
           <maml:description>
             <maml:para>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</maml:para>
@@ -25392,6 +24287,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -25524,16 +24443,28 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
+          <maml:name>ClusterThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
             <maml:name>Int32</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -25659,18 +24590,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Detailed</maml:name>
         <maml:description>
           <maml:para>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</maml:para>
@@ -25681,6 +24600,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -25867,7 +24810,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -25875,6 +24818,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -25965,7 +24932,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -25973,6 +24940,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -26064,7 +25055,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -26072,6 +25063,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -26743,8 +25758,8 @@
       <maml:para>The cmdlet checks every database page and the SHA-256 checksum at the end of the snapshot file. The command "etcdctl snapshot status" does not check that checksum.</maml:para>
       <maml:para>The Integrity property of the output has one of three values. Verified means that the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged. The Findings property shows where the damage is.</maml:para>
       <maml:para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that revision. Compacted does not indicate a problem with the file.</maml:para>
-      <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd binary. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary etcd.</maml:para>
-      <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in /var/lib on the host: twice the snapshot size plus 1 GiB.</maml:para>
+      <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that member's etcd image. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary etcd.</maml:para>
+      <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in /var/lib on the host: twice the snapshot size plus 1 GiB. The host also needs ctr, podman or docker.</maml:para>
       <maml:para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -27162,530 +26177,6 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_OffsiteBackup</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Test-EtcdUpgrade</command:name>
-      <command:verb>Test</command:verb>
-      <command:noun>EtcdUpgrade</command:noun>
-      <maml:description>
-        <maml:para>Checks whether a cluster is ready for an etcd upgrade or downgrade, and shows the upgrade path.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The cmdlet returns one row for each check. It checks the upgrade path, member health, container images and free disk space. It also reports etcd arguments that the target version renames or removes, known problems of the target version, and how long a rollback is possible.</maml:para>
-      <maml:para>If a check has the severity Error, Update-EtcdCluster refuses to start. This cmdlet changes nothing.</maml:para>
-      <maml:para>See about_EtcdHa_UpgradeRollback.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Test-EtcdUpgrade</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
-          <maml:description>
-            <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Downgrade</maml:name>
-          <maml:description>
-            <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Quiet</maml:name>
-          <maml:description>
-            <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Test-EtcdUpgrade</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>EtcdVersion</maml:name>
-          <maml:description>
-            <maml:para>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
-          <maml:description>
-            <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Downgrade</maml:name>
-          <maml:description>
-            <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Quiet</maml:name>
-          <maml:description>
-            <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>EtcdVersion</maml:name>
-        <maml:description>
-          <maml:para>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubernetesVersion</maml:name>
-        <maml:description>
-          <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Downgrade</maml:name>
-        <maml:description>
-          <maml:para>Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may be one minor version older than the current etcd version.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Quiet</maml:name>
-        <maml:description>
-          <maml:para>Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdUpgradeCheck</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of one check before an etcd upgrade.</maml:para>
-        </maml:description>
-      </command:returnValue>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>System.Boolean</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Show the upgrade path to a new etcd minor version ----------</maml:title>
-        <dev:code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</dev:code>
-        <dev:remarks>
-          <maml:para>The output lists any etcd patch releases that all members must run before they can be upgraded to 3.6.11.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Check an upgrade to the default etcd version of a Kubernetes release ----------</maml:title>
-        <dev:code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</dev:code>
-        <dev:remarks>
-          <maml:para>With -Quiet, the cmdlet returns $true if no check found an error.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Upgrading etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -28534,7 +27025,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -28542,6 +27033,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -28655,7 +27170,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to process in parallel.</maml:para>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -28663,6 +27178,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -30535,7 +29074,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the required container images on every host and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster.</maml:para>
+      <maml:para>The cmdlet first checks the upgrade path, member health, container images and free disk space, and changes nothing if a check fails. It warns about known problems of the target version. With -WhatIf, the cmdlet shows every check and the plan, including the etcd arguments that the target version renames, and how long a rollback is possible.</maml:para>
+      <maml:para>The cmdlet then pulls the required container images on every host and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster.</maml:para>
       <maml:para>The cluster stays available during the upgrade. Before it restarts a member, the cmdlet waits until the cluster has been healthy for 5 seconds. The leader is restarted last, after it has transferred the leadership to another member.</maml:para>
       <maml:para>If a member does not start with the new version, the cmdlet restores that member's old manifest and stops the upgrade. The member's data is never replaced with older data, and the remaining members are not changed. To resume, run the same command again. To roll back, run Update-EtcdCluster -Undo.</maml:para>
       <maml:para>etcd can be upgraded by only one minor version at a time, and some upgrades must start from a minimum patch release. If intermediate etcd versions are needed, the cmdlet installs each one on all members before it installs the next. The cmdlet also renames etcd flags that have a different name in the new version.</maml:para>
@@ -31460,7 +30000,7 @@
         <maml:title>---------- Example 5: Preview the upgrade for a new Kubernetes version ----------</maml:title>
         <dev:code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</dev:code>
         <dev:remarks>
-          <maml:para>Shows the planned upgrade and changes nothing. The target is the etcd version and the manifest that kubeadm uses for Kubernetes v1.36.3.</maml:para>
+          <maml:para>Shows the checks, the upgrade path and the plan, and changes nothing. The target is the etcd version and the manifest that kubeadm uses for Kubernetes v1.36.3.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>

@@ -6,7 +6,6 @@
   - href: Import-EtcdTopology.md
   - href: Get-EtcdMemberIdentity.md
   - href: Get-EtcdImage.md
-  - href: Get-EtcdStaging.md
   - href: Remove-EtcdStaging.md
 - name: Connect over SSH
   items:
@@ -41,7 +40,6 @@
   - href: Get-EtcdMember.md
   - href: Compare-EtcdCluster.md
   - href: Measure-EtcdCluster.md
-  - href: Export-EtcdReport.md
   - href: Export-EtcdStatus.md
   - href: Format-EtcdHealth.md
 - name: Replace, add or remove a member
@@ -78,7 +76,6 @@
   - href: Restore-EtcdCluster.md
 - name: Upgrade and roll back
   items:
-  - href: Test-EtcdUpgrade.md
   - href: Update-EtcdCluster.md
 - name: Maintain a host
   items:
@@ -89,10 +86,8 @@
   - href: Move-EtcdLeader.md
 - name: Maintain the database
   items:
-  - href: Get-EtcdAlarm.md
   - href: Clear-EtcdAlarm.md
   - href: Optimize-EtcdDatabase.md
-  - href: Compare-EtcdData.md
 - name: Take over an existing cluster
   items:
   - href: Import-EtcdCluster.md
