@@ -119,6 +119,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
+    internal IReadOnlyList<(string MemberId, string Alarm)> AlarmOwners { get; init; } = [];
+
     /// <summary>
     /// A warning that the endpoint belongs to a different cluster than the cluster in the topology. EtcdHa detects this from the member ID
     /// and cluster ID that the endpoint reports. The value is empty if the IDs match the topology or cannot be compared. This warning does

@@ -36,10 +36,10 @@ public sealed record EtcdMemberStatus : ICompactJson
     /// <summary>The etcd version; null if the member did not respond.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The active alarms that the member reports, such as <c>NOSPACE</c>. An alarm blocks writes on all members.</summary>
-    public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+    /// <summary>The member's active alarms, such as <c>NOSPACE</c>; null if unknown. An alarm blocks writes on all members.</summary>
+    public IReadOnlyList<string>? Alarms { get; init => field = value is null ? null : IndexedList.Of(value); }
 
-    /// <summary>Whether the member has the same data as the majority. Only Get-EtcdMember compares the data.</summary>
+    /// <summary>Whether the member has the same data as the majority. Unknown if the data was not compared.</summary>
     public EtcdDataState Consistency => Comparison?.State ?? EtcdDataState.Unknown;
 
     /// <summary>The hash and the revision that were compared; null if the data was not compared.</summary>

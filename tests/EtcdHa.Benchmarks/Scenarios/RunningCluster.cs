@@ -30,7 +30,7 @@ internal static class RunningCluster
         await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
         yield return await CountAsync("Get-EtcdCluster", "Get-EtcdCluster", 40);
         yield return await CountAsync(
-            "a report", $"Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path {cluster.Folder}/report.html", 60);
+            "a report", $"Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path {cluster.Folder}/report.html -Force", 60);
         yield return await CountAsync("a second run", SecondRun, 60);
         await cluster.ResetAsync();
 

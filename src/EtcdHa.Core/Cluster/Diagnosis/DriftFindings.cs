@@ -13,7 +13,8 @@ internal static class DriftFindings
         ClusterFacts facts = advice.Facts;
 
         // An unfinished operation makes the hosts differ on purpose, and an outdated topology has its own finding.
-        bool isUnfinished = facts.Staged.IsRotatingCa || facts.OwnHosts.Any(host => host.Operations.Count > 0);
+        bool isUnfinished = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null
+            || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
         bool isOutdated = facts.StagingError is not null || facts.IsOtherCluster || FreshnessRule.IdentityDifferences(facts).Any();
         if (isUnfinished || isOutdated)
         {
@@ -39,8 +40,14 @@ internal static class DriftFindings
     private static IEnumerable<EtcdFinding> OfImages(Advice advice)
     {
         string desired = EtcdImage.For(advice.Facts.Topology);
-        return HealthyHosts(advice.Facts).Where(host => host.Image is { } image && image != desired).Select(host => advice.Finding(
-            ImageDiffers, Warning, host.Member.Name, $"the manifest uses the image {host.Image} instead of {desired}", Reconcile(advice)));
+
+        // After an upgrade from another workstation, the topology is outdated. That has its own finding.
+        return from host in HealthyHosts(advice.Facts)
+               let isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version
+               where host.Image is { } image && !EtcdImage.AreSame(image, desired) && !isNewer
+               select advice.Finding(
+                   ImageDiffers, Warning, host.Member.Name, $"the manifest uses the image {host.Image} instead of {desired}",
+                   Reconcile(advice));
     }
 
     private static IEnumerable<EtcdFinding> OfFiles(Advice advice)
@@ -49,9 +56,12 @@ internal static class DriftFindings
         foreach (EtcdFileCheck file in facts.OwnHosts.SelectMany(host => host.FileChecks).Where(file => !file.Passed))
         {
             bool isPlanned = facts.Drift?.Steps.Any(step => step.Member?.Name == file.Member.Name && step.Target == file.Path) == true;
+            Proposal byHand = Proposals.Manual(
+                file.IsExpected ? $"Correct {file.Path} on {file.Member}." : $"Delete {file.Path} on {file.Member} if it is not needed.",
+                file.Member);
             yield return advice.Finding(
                 FileInvalid, Warning, file.Member.Name, $"{file.Path}: {string.Join("; ", file.Findings)}",
-                isPlanned ? Reconcile(advice) : [new("List the differences from the topology.", "Compare-EtcdCluster")]);
+                isPlanned ? Reconcile(advice) : [byHand]);
         }
     }
 

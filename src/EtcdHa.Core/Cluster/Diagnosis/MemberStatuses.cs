@@ -84,7 +84,7 @@ internal static class MemberStatuses
                 : EtcdMemberRole.Follower,
             Lag = entry?.Health?.RaftIndex is { } index ? leads - index : null,
             Version = entry?.Health?.Version,
-            Alarms = [.. entry?.Health?.Alarms.Distinct() ?? []],
+            Alarms = AlarmsOf(view.Quorum, entry),
             Container = host switch
             {
                 null => EtcdContainerState.Unknown,
@@ -102,7 +102,7 @@ internal static class MemberStatuses
     private static EtcdMemberStatus WithData(EtcdMemberStatus status, ClusterFacts facts)
     {
         EtcdDataComparison? comparison = facts.Comparison.FirstOrDefault(row => row.Name == status.Name);
-        List<string> reasons = [status.Reason, .. status.Alarms.Select(alarm => $"the alarm {alarm} is active")];
+        List<string> reasons = [status.Reason, .. (status.Alarms ?? []).Select(alarm => $"the alarm {alarm} is active")];
         if (comparison?.State == EtcdDataState.NoMajority)
         {
             reasons.Add(comparison.Finding);
@@ -177,5 +177,20 @@ internal static class MemberStatuses
             _ => entry!.Reason,
         };
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
+    }
+
+    // Every healthy member reports the alarms of the whole cluster. An alarm whose member has left the cluster is shown on all members.
+    private static string[]? AlarmsOf(EtcdQuorum cluster, EtcdQuorumMember? entry)
+    {
+        EtcdEndpointHealth? report = cluster.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Health)
+            .FirstOrDefault(health => health is { Healthy: true } or { Alarms.Count: > 0 });
+        if (report is null)
+        {
+            return null;
+        }
+
+        ILookup<string, string> owners = report.AlarmOwners.Where(alarm => cluster.Members.Any(m => m.Id == alarm.MemberId))
+            .ToLookup(alarm => alarm.Alarm, alarm => alarm.MemberId);
+        return [.. report.Alarms.Distinct().Where(alarm => !owners.Contains(alarm) || owners[alarm].Contains(entry?.Id))];
     }
 }

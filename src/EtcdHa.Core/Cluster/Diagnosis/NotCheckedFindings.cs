@@ -49,6 +49,11 @@ internal static class NotCheckedFindings
                 new Proposal("Compare the members' data again.", "Get-EtcdMember"));
         }
 
+        if (facts is { DriftError: { } failure, IsDriftSkipped: false })
+        {
+            yield return advice.Finding(CheckFailed, NotChecked, null, $"the pending changes were not determined: {failure}");
+        }
+
         foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.Failure is not null))
         {
             yield return advice.Finding(
@@ -75,7 +80,7 @@ internal static class NotCheckedFindings
                 + (facts.HasQuorum ? "different etcd versions compute different hashes" : "no quorum was found");
         }
 
-        if (facts.DriftError is { } error)
+        if (facts is { DriftError: { } error, IsDriftSkipped: true })
         {
             yield return $"the pending changes were not determined: {error}";
         }

@@ -277,9 +277,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             AlarmResponse answer = await connection.Maintenance.AlarmAsync(
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken: limit);
             string[] alarms = [.. answer.Alarms.Select(alarm => EtcdHealthText.Alarm((int)alarm.Alarm))];
+            (string, string)[] owners = [.. answer.Alarms.Select(alarm => EtcdIds.Hex(alarm.MemberID)).Zip(alarms)];
             return alarms.Length == 0
                 ? row with { Healthy = true }
-                : row with { Alarms = alarms, Error = EtcdHealthText.ActiveAlarms + string.Join(' ', alarms) };
+                : row with { Alarms = alarms, AlarmOwners = owners, Error = EtcdHealthText.ActiveAlarms + string.Join(' ', alarms) };
         }
         catch (RpcException error) when (error.StatusCode == StatusCode.Unimplemented)
         {

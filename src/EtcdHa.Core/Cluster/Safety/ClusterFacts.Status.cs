@@ -56,6 +56,9 @@ internal sealed partial record ClusterFacts
     /// <summary>Why <see cref="Drift"/> is null although it was requested.</summary>
     public string? DriftError { get; init; }
 
+    /// <summary>Whether <see cref="DriftError"/> says why no plan was attempted, rather than why the attempt failed.</summary>
+    public bool IsDriftSkipped { get; init; }
+
     /// <summary>The first backup folder that the operator named.</summary>
     public string? BackupFolder { get; init; }
 

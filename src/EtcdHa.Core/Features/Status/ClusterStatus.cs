@@ -33,7 +33,9 @@ internal static class ClusterStatus
             Problems = Describe(findings.Where(f => f.IsProblem)),
             Notes = Describe(findings.Where(f => !f.IsProblem).Select(WithAction)),
             Time = facts.Now,
-            Facts = facts,
+
+            // A caller may keep the status of thousands of clusters, and no view needs the hosts' raw answers.
+            Facts = facts with { Hosts = [.. facts.Hosts.Select(host => host with { Answer = null })] },
         };
     }
 

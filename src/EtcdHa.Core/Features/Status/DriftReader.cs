@@ -61,7 +61,7 @@ internal sealed class DriftReader(ClusterContext context)
         facts = facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(host => CompleteAsync(host, facts.Now, cancellationToken))) };
         if (ObstacleToPlan(facts) is { } obstacle)
         {
-            return facts with { DriftError = obstacle };
+            return facts with { DriftError = obstacle, IsDriftSkipped = true };
         }
 
         var failures = new ConcurrentQueue<string>();
@@ -121,7 +121,7 @@ internal sealed class DriftReader(ClusterContext context)
         }
 
         // The batch has the digest of the topology's image, from the runtime that crictl uses by default.
-        bool isUsual = image == EtcdImage.For(context.Topology) && kubelet.Runtimes.Count <= 1;
+        bool isUsual = EtcdImage.AreSame(image, EtcdImage.For(context.Topology)) && kubelet.Runtimes.Count <= 1;
         if (isUsual && ImageTool.DigestIn(host.Answer!.Value("about-digest") ?? "") is { } digest)
         {
             return (digest, "crictl");
@@ -137,17 +137,22 @@ internal sealed class DriftReader(ClusterContext context)
 
         // The --initial-cluster* flags keep their values from the member's first start, so they are not drift.
         string desired = BootstrapFlags.Keep(target.Topology, target.Manifest, manifest);
-        Add(StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access), answer.State));
-        try
-        {
-            Add(answer.Of(KubeletInstaller.Query(target, target.Kubelet)).Changes);
-        }
-        catch (EtcdHostException e)
-        {
-            rows.Add(Row(target, MemberSteps.KubeletUnit, [e.Message], PathState.Absent));
-        }
-
+        IReadOnlyList<HostStep> pod = MemberSteps.StaticPod(target.Topology, target.Member, desired, target.Access);
+        Check(MemberSteps.ManifestPath, () => StepComparer.Compare(pod, answer.State));
+        Check(MemberSteps.KubeletUnit, () => answer.Of(KubeletInstaller.Query(target, target.Kubelet)).Changes);
         return rows;
+
+        void Check(string path, Func<IEnumerable<StepChange>> compare)
+        {
+            try
+            {
+                Add(compare());
+            }
+            catch (EtcdHostException e)
+            {
+                rows.Add(Row(target, path, [e.Message], PathState.Absent));
+            }
+        }
 
         // The static pod folder and the kubelet's drop-in folder are left out, because they need no particular owner or mode.
         void Add(IEnumerable<StepChange> changes)

@@ -8,7 +8,7 @@ namespace EtcdHa.Commands;
 /// <summary>Exports the status of clusters as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
-/// replaced atomically.</para>
+/// replaced atomically, but an HTML report only with -Force.</para>
 /// <para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that
 /// all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has
 /// lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code
@@ -75,6 +75,10 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter, Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string? Path { get; set; }
 
+    /// <summary>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
+
     /// <summary>Returns a FileInfo object for the file that the cmdlet wrote.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
@@ -99,6 +103,11 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         }
 
         string file = FilePaths.New(this, Path);
+        if (Format == EtcdStatusFormat.Html && !Force && File.Exists(file))
+        {
+            throw new EtcdStagingException(EtcdError.FileAlreadyExists, file);
+        }
+
         if (!this.ConfirmChange(file, "Write the status"))
         {
             return;

@@ -31,6 +31,7 @@ internal static class DetailedFacts
         {
             HostErrors = healthy.Topology.Members.ToDictionary(m => m.Name, _ => "no route"),
             DriftError = "not all hosts could be inspected",
+            IsDriftSkipped = true,
         };
         return facts.With(ClusterView.NotQueried(facts.Topology, "no client certificate"));
     }

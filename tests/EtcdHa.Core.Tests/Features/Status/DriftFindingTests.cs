@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
@@ -87,6 +88,27 @@ public sealed class DriftFindingTests
         Assert.All(rows, row => Assert.Equal(["CORRUPT"], row.Alarms));
         Wording.Mentions(rows[2].Reason, "CORRUPT", "differs");
     }
+
+    [Fact]
+    public void The_member_list_shows_an_alarm_only_for_the_member_that_raised_it()
+    {
+        EtcdQuorumMember[] members =
+        [
+            .. Healthy.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["CORRUPT"], AlarmOwners = [("3", "CORRUPT")] } }),
+        ];
+
+        IReadOnlyList<EtcdMemberStatus> rows = MemberStatuses.Of(Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }));
+
+        Assert.Equal([0, 0, 1], rows.Select(row => row.Alarms!.Count));
+    }
+
+    [Fact]
+    public void Alarms_are_unknown_if_no_member_answers()
+        => Assert.All(MemberStatuses.Of(Healthy.With(ClusterView.NotQueried(Healthy.Topology, "no answer"))), row => Assert.Null(row.Alarms));
+
+    [Fact]
+    public void A_failed_search_for_pending_changes_is_a_problem()
+        => Assert.Equal(CheckFailed, Assert.Single(Problems(Healthy with { Drift = null, DriftError = "the timeout has expired" })).Id);
 
     private static EtcdFinding[] Problems(ClusterFacts facts) => [.. ClusterDiagnosis.Of(facts).Where(f => f.IsProblem)];
 

@@ -24,11 +24,12 @@ public sealed class HtmlReportTests : CommandTest
     }
 
     [Fact]
-    public void Results_of_an_earlier_step_are_one_report_that_replaces_an_older_one()
+    public void Results_of_an_earlier_step_are_one_report_that_replaces_an_older_one_only_with_Force()
     {
         Folder.Write("report.html", "an older one");
 
-        FileInfo file = One<FileInfo>($"$topology | Get-EtcdMemberIdentity | {Export} -Path ./report.html -PassThru");
+        Refusal($"$topology | {Export} -Path ./report.html", "FileAlreadyExists", "ExportEtcdStatus");
+        FileInfo file = One<FileInfo>($"$topology | Get-EtcdMemberIdentity | {Export} -Path ./report.html -Force -PassThru");
 
         Assert.StartsWith("<!DOCTYPE html>", File.ReadAllText(file.FullName), StringComparison.Ordinal);
     }

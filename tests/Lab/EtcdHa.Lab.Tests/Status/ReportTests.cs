@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Xml;
 using System.Xml.Linq;
 using EtcdHa.Lab.Tests.Lab;
-using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -124,7 +123,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         string path = Path.Combine(Cluster.Folder, name);
         ScriptResult result = Run($"""
             ($status = {topology} | Get-EtcdCluster -Detailed -StagingPath $staging -Verbose -Debug)
-            $status | Export-EtcdStatus -Format Html -Path '{path}.html'
+            $status | Export-EtcdStatus -Format Html -Path '{path}.html' -Force
             $status | Export-EtcdStatus -Format Json -Path '{path}.json'
             """).RequireNoErrors();
         using var reader = XmlReader.Create(path + ".html", new() { DtdProcessing = DtdProcessing.Ignore });

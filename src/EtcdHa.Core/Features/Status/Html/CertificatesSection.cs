@@ -13,7 +13,7 @@ internal static class CertificatesSection
         (string Member, string Name, CertificateDocument Document)[] all = [.. OnHosts(facts)];
         if (all.Length == 0)
         {
-            return Section("certificates", "Certificates", Note("No certificates were found."));
+            return Section("certificates", "Certificates", Note("No certificates were read from the hosts."));
         }
 
         // One row per CA instead of one per host, so that a second row reveals that the hosts have different CAs.

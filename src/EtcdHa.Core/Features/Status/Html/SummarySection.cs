@@ -82,7 +82,7 @@ internal static class SummarySection
         ];
         if (all.Length == 0)
         {
-            return Tile(Tone.Doubtful, Name, "Unknown", "no certificates were found");
+            return Tile(Tone.Doubtful, Name, "Unknown", "no certificates were read");
         }
 
         (DateTimeOffset notAfter, string what) = all.MinBy(c => c.NotAfter);
