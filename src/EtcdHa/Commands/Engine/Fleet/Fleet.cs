@@ -32,7 +32,9 @@ internal sealed class Fleet(
         // All clusters open their connections with one connector, so that the user enters each key passphrase only once.
         ISshConnector opener = null!;
         using SshConnectionPool? jumpHosts = clusters.Count > MostClustersKeptConnected ? new(keepsIdle: false) : null;
-        ISshConnector shared = (jumpHosts ?? connections).CreateConnector(hops => opener = SshParameters.Connector(pipeline, hops));
+        ISshConnector shared = jumpHosts is null
+            ? connections.CreateConnector(hops => opener = SshParameters.Connector(pipeline, hops))
+            : jumpHosts.CreateConnector(hops => opener = SshParameters.Connector(pipeline, hops));
         if (clusters is [{ } only])
         {
             await work(only, pipeline, shared, cancellationToken);
