@@ -23,7 +23,7 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         Assert.NotEqual(before, Hosts[1].Processes());
         Assert.All(
             Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging"),
-            row => Assert.Equal((0, EtcdDataState.Consistent), (row.Alarms.Count, row.Consistency)));
+            row => Assert.Equal((0, EtcdDataState.Consistent), (row.Alarms?.Count, row.Consistency)));
 
         ILookup<EtcdMetric, EtcdMeasurement> measured = Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());
