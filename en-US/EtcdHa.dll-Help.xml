@@ -3870,7 +3870,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically.</maml:para>
+      <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically, but an HTML report only with -Force.</maml:para>
       <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input.</maml:para>
       <maml:para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
       <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
@@ -3923,6 +3923,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>none</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Force</maml:name>
+          <maml:description>
+            <maml:para>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
@@ -3995,6 +4006,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Force</maml:name>
+        <maml:description>
+          <maml:para>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>

@@ -32,7 +32,7 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void Force_exists_only_where_it_overwrites_a_local_file() => Assert.Equal(
-        ["Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
+        ["Export-EtcdStatus", "Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
         Parameters.Where(p => p.Parameter.Name == "Force").Select(p => p.Cmdlet).Order(StringComparer.Ordinal));
 
     [Fact]
