@@ -81,7 +81,8 @@ public sealed class InstallerTests
         EtcdOperation run = await InstallAsync(cluster, new FakeHealth { Says = row => row with { Healthy = false, Alarms = [alarm] } });
 
         Assert.Equal(expected, run.Outcome);
-        Assert.Equal(alarm == "NOSPACE", _warnings.Any(warning => warning.Contains("Clear-EtcdAlarm", StringComparison.Ordinal)));
+        Assert.Equal(alarm == "NOSPACE", _warnings.Any(warning => warning.Contains("NOSPACE", StringComparison.Ordinal)
+            && warning.Contains("Get-EtcdCluster", StringComparison.Ordinal)));
     }
 
     [Fact]
