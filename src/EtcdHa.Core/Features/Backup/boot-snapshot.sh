@@ -18,6 +18,7 @@ lower_priority() {
     left=$((timeout * 2))
     while [ "$left" -gt 0 ] && [ -f snapshot.db ]; do lower_priority || :; left=$((left - 1)); sleep 0.5; done
 ) >/dev/null 2>&1 3<&- &
+# shellcheck disable=SC2034
 watcher=$!
 
 clients=unix://clients:0
