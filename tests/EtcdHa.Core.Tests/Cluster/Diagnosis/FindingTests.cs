@@ -52,9 +52,9 @@ public sealed class FindingTests
             Members = [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
         };
 
-        EtcdClusterStatus status = ClusterStatus.Of(
-            WithHosts(running, h => h with { IsAwaitingFirstQuorum = !isUnreachable })
-                .With(running.View with { Quorum = silent, Leader = null }) with { Comparison = [] });
+        ClusterFacts facts = WithHosts(running, h => h with { IsAwaitingFirstQuorum = !isUnreachable })
+            .With(running.View with { Quorum = silent, Leader = null });
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [] });
 
         Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
         Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-AllowQuorumLoss")));
