@@ -5,7 +5,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Engine;
 

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

@@ -2,7 +2,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Backup;
 

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;

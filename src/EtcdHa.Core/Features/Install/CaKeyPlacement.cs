@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;

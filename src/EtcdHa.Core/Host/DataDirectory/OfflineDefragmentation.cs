@@ -2,7 +2,6 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using EtcdHa.Async;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 

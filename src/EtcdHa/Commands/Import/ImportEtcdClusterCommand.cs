@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Spec.Topology;

@@ -3,7 +3,6 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Spec.Topology;

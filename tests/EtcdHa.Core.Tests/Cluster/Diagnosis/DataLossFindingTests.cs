@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 

@@ -8,7 +8,6 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
-using EtcdHa.Core.Tests.Transport.Ssh;
 using static EtcdHa.EtcdClusterState;
 using static EtcdHa.EtcdFindingId;
 

@@ -8,7 +8,6 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
-using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 

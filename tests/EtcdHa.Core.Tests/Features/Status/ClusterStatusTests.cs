@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Transport.Ssh;
 using static EtcdHa.EtcdClusterState;
 
 namespace EtcdHa.Core.Tests.Features.Status;
