@@ -12,7 +12,8 @@ namespace EtcdHa.Core.Features.Migration;
 
 /// <summary>Stops, starts and clears a member that a migration replaces. Its kubelet and its certificates are never changed.</summary>
 /// <param name="Unit">The systemd unit that runs etcd; null for a static pod.</param>
-internal sealed record OldMember(ClusterContext Context, EtcdMember Member, HostSession Session, HostEtcd Etcd, string? Unit) : IMemberService
+internal sealed record OldMember(ClusterContext Context, EtcdMember Member, HostSession Session, HostEtcd Etcd, string? Unit)
+    : IMemberService
 {
     /// <summary>Whether an API server runs on the host or has a manifest there.</summary>
     public bool HasApiServer { get; init; }
