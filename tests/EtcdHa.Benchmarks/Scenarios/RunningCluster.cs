@@ -123,7 +123,7 @@ internal static class RunningCluster
         using Bench other = await Bench.OpenAsync(module);
         (double otherTime, double otherUnknown) = await StatusOfHundredAsync(other);
         (double time, double unknown) = await StatusOfHundredAsync(bench);
-        yield return new("Get-EtcdCluster in a new pwsh, 100 clusters, once", [time], "the other build", [otherTime]) { Target = 0.33 };
+        yield return new("Get-EtcdCluster in a new pwsh, 100 clusters, 8 at a time", [time], "the other build", [otherTime]) { Target = 0.33 };
         yield return new("clusters whose state was Unknown", [unknown]) { Unit = "clusters", Target = 0 };
         yield return new("the same with the other build", [otherUnknown]) { Unit = "clusters" };
     }
@@ -150,7 +150,8 @@ internal static class RunningCluster
         }
     }
 
-    // A status that times out can be fast, so the clusters without a result are counted too.
+    // A status that times out can be fast, so the clusters without a result are counted too. All clusters share three hosts and their
+    // processors, so the logins would time out with the default of 32 clusters at a time. Builds name that limit differently.
     private static async Task<(double Time, double Unknown)> StatusOfHundredAsync(Bench bench)
     {
         LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];
@@ -159,6 +160,8 @@ internal static class RunningCluster
             await InstallAsCopiesAsync(bench, clusters);
             using Prompt prompt = await Prompt.StartAsync();
             string topologies = string.Join("; ", clusters.Select(c => c.Topology));
+            await prompt.RunAsync(
+                "$global:PSDefaultParameterValues = @{ 'Get-EtcdCluster:ClusterThrottleLimit' = 8; 'Get-EtcdCluster:ThrottleLimit' = 8 }");
             double took = await prompt.RunAsync($"{bench.Import}; $all = & {{ {topologies} }} | Get-EtcdCluster");
             string states = bench.NewPath();
             await prompt.RunAsync($"$all.State | Set-Content {states}");
