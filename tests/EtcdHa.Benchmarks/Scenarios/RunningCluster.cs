@@ -123,7 +123,10 @@ internal static class RunningCluster
         using Bench other = await Bench.OpenAsync(module);
         (double otherTime, double otherUnknown) = await StatusOfHundredAsync(other);
         (double time, double unknown) = await StatusOfHundredAsync(bench);
-        yield return new("Get-EtcdCluster in a new pwsh, 100 clusters, 8 at a time", [time], "the other build", [otherTime]) { Target = 0.33 };
+        yield return new("Get-EtcdCluster in a new pwsh, 100 clusters, 8 at a time", [time], "the other build", [otherTime])
+        {
+            Target = 0.33,
+        };
         yield return new("clusters whose state was Unknown", [unknown]) { Unit = "clusters", Target = 0 };
         yield return new("the same with the other build", [otherUnknown]) { Unit = "clusters" };
     }
