@@ -20,7 +20,6 @@ internal sealed class AboutTopic
 
     private AboutTopic(DocPage page, DocSet docs) => (_page, _docs) = (page, docs);
 
-    /// <summary>Converts a Markdown documentation page to the text of a PowerShell about topic.</summary>
     /// <exception cref="InvalidDataException">The page does not start with a title and a summary.</exception>
     public static string Write(DocPage page, DocSet docs) => string.Join('\n', new AboutTopic(page, docs).Lines()) + '\n';
 
@@ -123,8 +122,7 @@ internal sealed class AboutTopic
             return underlined.Select(row => string.Concat(row.Zip(widths, (cell, size) => cell.PadRight(size + ColumnGap))).TrimEnd());
         }
 
-        // Format the Markdown table as a list, because it is too wide for the help text. The first cell of each row becomes a heading, and
-        // the row's other cells are indented below that heading.
+        // The table is too wide, so each row becomes a heading with its other cells indented below.
         return Separated(rows[1..].Select(row => Wrap(row[0], width).Concat(Indented(Details(row), Indent))));
 
         IEnumerable<string> Details(string[] row) => row.Zip(header).Skip(1).Where(cell => cell.First.Length > 0)
@@ -156,8 +154,7 @@ internal sealed class AboutTopic
         return text.ToString();
     }
 
-    // Converts a Markdown link to plain text, because help in a terminal has no clickable links. A link to a website is shown with its URL.
-    // A link to another documentation page is shown with that page's name, such as a Get-Help topic name.
+    // A terminal has no clickable links, so add a website's URL, or the name under which Get-Help finds a page.
     private string LinkText(string text, string url)
     {
         string target = url.Contains("://", StringComparison.Ordinal) ? url

@@ -30,7 +30,7 @@ internal sealed class CmdletHelp
         _comments = comments;
         _comment = comments.Of(cmdlet.ImplementingType);
 
-        // Create an instance of the cmdlet, because the initial values of its properties are the default values of its parameters.
+        // The initial values of the properties are the parameters' defaults.
         _instance = Activator.CreateInstance(cmdlet.ImplementingType)!;
     }
 
@@ -68,10 +68,7 @@ internal sealed class CmdletHelp
             .Select(set => Sorted(set.Parameters.Where(p => !p.Attributes.OfType<ParameterAttribute>().Any(a => a.DontShow)))),
     ];
 
-    /// <summary>
-    /// The cmdlet's parameters, each listed once. A parameter that is in several parameter sets is described as it appears in the first of
-    /// those sets.
-    /// </summary>
+    /// <summary>A parameter that is in several parameter sets is described as it appears in the first.</summary>
     public IReadOnlyList<Parameter> Parameters => Sorted(
         _cmdlet.ParameterSets.OrderByDescending(set => set.IsDefault).SelectMany(set => set.Parameters).DistinctBy(p => p.Name));
 
@@ -83,8 +80,7 @@ internal sealed class CmdletHelp
 
     public IReadOnlyList<TypeText> Outputs => [.. _cmdlet.OutputType.Select(output => Describe(output.Type)).DistinctBy(t => t.Name)];
 
-    // Sorts a cmdlet's parameters for its help. Positional parameters come first, then mandatory parameters. The remaining parameters
-    // follow in the order in which they are declared.
+    // Positional parameters come first, then mandatory ones, and then the rest in declaration order.
     private Parameter[] Sorted(IEnumerable<CommandParameterInfo> parameters) =>
     [
         .. parameters.Where(p => !Cmdlet.CommonParameters.Contains(p.Name))
@@ -96,8 +92,7 @@ internal sealed class CmdletHelp
             .Select(Describe),
     ];
 
-    // Returns how deep a class is in its inheritance chain. The help uses this depth to list a cmdlet's own parameters before its inherited
-    // parameters.
+    // The inheritance depth sorts a cmdlet's own parameters before the inherited ones.
     private static int Depth(Type? type) => type is null ? 0 : 1 + Depth(type.BaseType);
 
     private Parameter Describe(CommandParameterInfo parameter)
@@ -122,9 +117,7 @@ internal sealed class CmdletHelp
 
     private PropertyInfo? Property(string name) => _cmdlet.ImplementingType.GetProperty(name);
 
-    // Returns the default value that Get-Help shows for a cmdlet parameter. If the parameter has a PSDefaultValue attribute, the result is
-    // that attribute's help text. The attribute is used for defaults that are computed at run time. For any other parameter, the result is
-    // the initial value of its C# property.
+    // PSDefaultValue describes the defaults that are computed at run time.
     private string DefaultValue(PropertyInfo property)
         => property.GetCustomAttribute<PSDefaultValueAttribute>()?.Help ?? property.GetValue(_instance) switch
         {

@@ -20,9 +20,6 @@ internal sealed partial class CmdletPages(IReadOnlyList<CmdletHelp> cmdlets, Doc
         .OrderBy(cmdlet => Array.IndexOf(TaskGroup.All, cmdlet.Group)).ThenBy(cmdlet => Array.IndexOf(cmdlet.Group.Cmdlets, cmdlet.Name))
         .GroupBy(cmdlet => cmdlet.Group);
 
-    /// <summary>
-    /// Returns the path and text of each generated documentation file: the cmdlet pages, their index, and the table of contents.
-    /// </summary>
     public IEnumerable<(string Path, string Text)> Write() =>
     [
         .. cmdlets.Select(cmdlet => ($"{Folder}{cmdlet.Name}.md", Join(Page(cmdlet)))),

@@ -5,10 +5,7 @@ internal sealed class DocSet(IReadOnlyList<DocPage> pages)
 {
     public IEnumerable<DocPage> Topics => pages.Where(page => page.Topic is not null);
 
-    /// <summary>
-    /// Reads the Markdown pages in the <c>docs/</c> folder. The newly generated pages in <paramref name="generated"/> take the place of
-    /// their files on disk, which may be outdated.
-    /// </summary>
+    /// <summary>The pages in <paramref name="generated"/> replace their files on disk, which may be outdated.</summary>
     public static DocSet Load(string root, params DocPage[] generated)
     {
         IEnumerable<DocPage> files = Directory.EnumerateFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
@@ -20,10 +17,7 @@ internal sealed class DocSet(IReadOnlyList<DocPage> pages)
 
     public DocPage? Find(string path) => pages.FirstOrDefault(page => page.Path == path);
 
-    /// <summary>
-    /// Returns the name by which a user finds a documentation page in PowerShell's help: an about_ topic name or a cmdlet name. Returns the
-    /// page's path if the page is not part of the PowerShell help.
-    /// </summary>
+    /// <summary>Returns a page's about topic or cmdlet name, or its path if the page is not part of the PowerShell help.</summary>
     public string HelpName(string path) => path switch
     {
         CmdletPages.Index => "Get-Command -Module EtcdHa",

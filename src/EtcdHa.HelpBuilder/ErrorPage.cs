@@ -32,7 +32,7 @@ internal static partial class ErrorPage
 
         """;
 
-    /// <summary>Generates the error reference page from Errors.resx. The page uses the order and the headings of that file.</summary>
+    /// <summary>The page has the order and the headings of Errors.resx.</summary>
     public static DocPage Write(string resourceFile)
     {
         XElement root = XDocument.Load(resourceFile).Root!;

@@ -4,16 +4,14 @@ using System.Management.Automation.Runspaces;
 namespace EtcdHa.HelpBuilder;
 
 /// <summary>
-/// Generates the module's help: the files in <c>en-US/</c> and <c>docs/cmdlets/</c>, and the reference pages for errors and for the
-/// topology.
+/// Generates the module's help: <c>en-US/</c>, <c>docs/cmdlets/</c>, and the reference pages for errors and the topology. The sources are
+/// the built cmdlets and their XML comments, the pages in <c>docs/</c>, Errors.resx and the topology's JSON schema.
 /// </summary>
 internal static class HelpFiles
 {
     private static readonly string[] GeneratedFolders = ["en-US/", CmdletPages.Folder];
 
-    /// <summary>
-    /// Generates the help files. Returns the text of each file, keyed by the file's path relative to the repository root.
-    /// </summary>
+    /// <summary>Returns the text of each file, by its path from the root of the repository.</summary>
     /// <param name="root">The root folder of the repository. The module must already have been built.</param>
     /// <param name="comments">The folder that contains the compiler's XML documentation files, EtcdHa.xml and EtcdHa.Model.xml.</param>
     public static IReadOnlyDictionary<string, string> Generate(string root, string comments)
@@ -36,10 +34,7 @@ internal static class HelpFiles
         return files.ToDictionary();
     }
 
-    /// <summary>
-    /// Returns the generated help files that are obsolete, because the cmdlet or documentation page that they were generated from no longer
-    /// exists.
-    /// </summary>
+    /// <summary>Returns the generated files whose cmdlet or page no longer exists.</summary>
     public static string[] Obsolete(string root, IReadOnlyDictionary<string, string> generated) =>
     [
         .. GeneratedFolders
@@ -47,8 +42,7 @@ internal static class HelpFiles
             .Except(generated.Keys),
     ];
 
-    // Imports the built module and returns PowerShell's own description of each cmdlet. The syntax in the help is generated from these
-    // descriptions, so it always matches the real parameters.
+    // The syntax comes from PowerShell's own description of the built module, so it always matches the real parameters.
     private static IEnumerable<CmdletInfo> Cmdlets(string root)
     {
         using var shell = PowerShell.Create(InitialSessionState.CreateDefault2());

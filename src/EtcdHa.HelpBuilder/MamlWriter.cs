@@ -98,7 +98,7 @@ internal static class MamlWriter
         new XElement(Maml + "title", $"---------- Example {index + 1}: {example.Title} ----------"),
         new XElement(Dev + "code", example.Code),
 
-        // Add an empty paragraph after each help example. Without it, Get-Help would print no blank line between the examples.
+        // Without the empty paragraph, Get-Help prints no blank line between the examples.
         new XElement(Dev + "remarks", example.Explanation.Append("").Select(text => new XElement(Maml + "para", text))));
 
     private static XElement Description(IEnumerable<string> paragraphs) =>

@@ -12,7 +12,7 @@ foreach ((string file, string text) in files)
 {
     string path = Path.Combine(root, file);
 
-    // Write a help file only if its content has changed, so that an unchanged file keeps its timestamp.
+    // An unchanged file keeps its timestamp.
     if (!File.Exists(path) || File.ReadAllText(path) != text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

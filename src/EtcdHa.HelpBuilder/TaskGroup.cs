@@ -2,8 +2,7 @@ namespace EtcdHa.HelpBuilder;
 
 /// <summary>A group of cmdlets in the help that all serve one operator task. Every new cmdlet must be added to one of the groups.</summary>
 /// <param name="Title">The heading in the cmdlet index.</param>
-/// <param name="Pages">The runbooks and other documentation pages about the task. The help of each cmdlet in the group links to these
-/// pages.</param>
+/// <param name="Pages">The pages to which the help of each cmdlet in the group links.</param>
 /// <param name="Online">The page of the etcd or Kubernetes documentation that <c>Get-Help -Online</c> opens. EtcdHa has no public site of
 /// its own yet.</param>
 /// <param name="Cmdlets">The cmdlets, in the order of the index.</param>
@@ -120,10 +119,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
         new("Other", [], new("Operating etcd clusters for Kubernetes", Operating), []),
     ];
 
-    /// <summary>
-    /// Returns the help group that lists a cmdlet. If no group lists the cmdlet, returns the last group, so that the help can still be
-    /// built. A test then reports the unlisted cmdlet.
-    /// </summary>
+    /// <summary>An unlisted cmdlet gets the last group, so that the help still builds. A test reports such a cmdlet.</summary>
     public static TaskGroup Of(string cmdlet) => All.FirstOrDefault(group => group.Cmdlets.Contains(cmdlet), All[^1]);
 
     public IEnumerable<DocPage> PagesIn(DocSet docs) => Pages.Select(docs.Find).OfType<DocPage>();

@@ -3,9 +3,7 @@ using System.Text.Json;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>
-/// Generates the documentation page that describes the fields of a topology file. The source is etcd-topology.schema.json.
-/// </summary>
+/// <summary>Generates the topology reference from etcd-topology.schema.json.</summary>
 internal static class TopologyPage
 {
     private const string Head = """
@@ -36,9 +34,7 @@ internal static class TopologyPage
 
         """;
 
-    /// <summary>
-    /// Returns the documentation page for the topology file. The page lists the fields in the same order as the JSON schema.
-    /// </summary>
+    /// <summary>The page lists the fields in the order of the schema.</summary>
     public static DocPage Write(string schemaFile)
     {
         using var schema = JsonDocument.Parse(File.ReadAllText(schemaFile));
@@ -59,8 +55,7 @@ internal static class TopologyPage
             page.Append("\n## ").Append(heading).Append('\n');
             foreach (JsonProperty field in type.GetProperty("properties").EnumerateObject())
             {
-                // Document only the fields that have a description in the JSON schema. A field without a description merely refers to
-                // another field, which has its own documentation.
+                // A field without a description only refers to another field, which is documented elsewhere.
                 if (field.Value.TryGetProperty("description", out JsonElement description))
                 {
                     page.Append("\n### ").Append(field.Name).Append("\n\n");

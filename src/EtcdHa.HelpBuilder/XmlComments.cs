@@ -19,15 +19,10 @@ internal sealed partial class XmlComments
 
     public XElement? Of(PropertyInfo property) => _members.GetValueOrDefault($"P:{property.DeclaringType!.FullName}.{property.Name}");
 
-    /// <summary>
-    /// Returns the <c>summary</c> element of an XML doc comment as one paragraph; an empty string if there is no such element.
-    /// </summary>
+    /// <summary>Returns the summary as one paragraph; empty if there is none.</summary>
     public static string Summary(XElement? member) => Paragraph(member?.Element("summary"));
 
-    /// <summary>
-    /// Splits an element of an XML doc comment into paragraphs of help text. Each <c>para</c> and each list item becomes one paragraph. An
-    /// element that contains neither becomes a single paragraph.
-    /// </summary>
+    /// <summary>Each <c>para</c> and each list item becomes one paragraph. An element that has neither is a single paragraph.</summary>
     public static IReadOnlyList<string> Paragraphs(XElement? element)
     {
         if (element is null)
@@ -58,8 +53,7 @@ internal sealed partial class XmlComments
         _ => "",
     };
 
-    // Returns the help text for a reference in an XML comment. For a cref, only the part after the last dot is kept, without any parameter
-    // list. For example, cref="T:EtcdHa.EtcdMember" becomes EtcdMember.
+    // A cref is shortened to its last name: "T:EtcdHa.EtcdMember" becomes EtcdMember.
     private static string Referred(XElement reference)
     {
         string target = reference.Attribute("cref")?.Value ?? reference.Attribute("langword")?.Value

@@ -7,14 +7,13 @@ using System.Security;
 namespace EtcdHa;
 
 /// <summary>
-/// Controls how ConvertTo-Json writes EtcdHa's output objects. For a property that holds a topology or a member, only the name of the
-/// topology or member is written. Enums and durations are written as text. Nested output objects are written regardless of the
-/// -Depth parameter.
+/// Shapes the ConvertTo-Json output of a record. A topology or member is written as its name, enums and durations as text, and nested
+/// records in full, regardless of -Depth.
 /// </summary>
 internal static class CompactJson
 {
-    // Newtonsoft's JObject.FromObject method. Nested output objects are converted to JObject, because ConvertTo-Json writes a JObject in
-    // full regardless of -Depth. The method is looked up by reflection, because PowerShell supplies the Newtonsoft assembly at run time.
+    // ConvertTo-Json writes a JObject in full, regardless of -Depth. Reflection is needed because PowerShell supplies Newtonsoft at run
+    // time.
     private static readonly MethodInfo? ToJObject =
         Type.GetType("Newtonsoft.Json.Linq.JObject, Newtonsoft.Json")?.GetMethod("FromObject", [typeof(object)]);
 
@@ -46,8 +45,7 @@ internal static class CompactJson
         _ => value,
     };
 
-    // Prepares an output object that is nested in another output object for ConvertTo-Json. The Topology and StagingPath properties of the
-    // inner object are omitted, because the outer object already has them.
+    // Omits the properties that the outer record already has.
     private static object? Nested(object record)
         => InFull(Values(record, PropertiesOf(record).Where(p => !IsOmittedWhenNested(p.Name))));
 

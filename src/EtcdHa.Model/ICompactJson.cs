@@ -5,10 +5,7 @@ using System.Runtime.InteropServices;
 
 namespace EtcdHa;
 
-/// <summary>
-/// Makes ConvertTo-Json write shorter JSON for a record, for example only a member's name instead of the whole member object (see
-/// <see cref="CompactJson"/>). Every public record implements this interface.
-/// </summary>
+/// <summary>Lets <see cref="CompactJson"/> shape a record's ConvertTo-Json output. Every public record implements this interface.</summary>
 /// <remarks>
 /// <para>ConvertTo-Json offers no way to customize its output. It writes all public properties, ignores PowerShell type data, and skips
 /// only properties that have Newtonsoft's JsonIgnore attribute. The records' properties must stay public for pipeline binding and for
@@ -29,9 +26,8 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // Checks whether a type is IDictionary or ICollection (which declares Count). EtcdHa's output records pretend to implement these two
-    // interfaces while ConvertTo-Json is on the call stack, so that they can control their JSON. IEnumerable is left out for speed:
-    // PowerShell tests every pipeline object for IEnumerable, and each test would have to examine the call stack.
+    // ICollection declares Count. IEnumerable is left out for speed: PowerShell tests every pipeline object for it, and each test would
+    // examine the call stack.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 

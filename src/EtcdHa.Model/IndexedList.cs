@@ -4,10 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa;
 
 /// <summary>
-/// Creates read-only lists that work well in PowerShell, for use as record properties. These lists differ from compiler-generated lists in
-/// three ways. They have a public indexer; without it, <c>$topology.Members[0]</c> would silently return the whole list. Their ToString
-/// returns the items, so Export-Csv writes the items instead of a type name. Two lists with equal items are equal, so records that contain
-/// them compare by value.
+/// Read-only lists for record properties. Unlike compiler-generated lists, they have a public indexer, without which
+/// <c>$topology.Members[0]</c> silently returns the whole list. They also print their items for Export-Csv, and compare by value.
 /// </summary>
 internal static class IndexedList
 {
@@ -15,8 +13,8 @@ internal static class IndexedList
     public static IReadOnlyList<T>? Of<T>(IReadOnlyList<T>? list) => list is null or Items<T> ? list : new Items<T>([.. list]);
 
     /// <summary>
-    /// Returns an empty list that PowerShell can index and print. Use this method instead of <c>[]</c> to initialize a list property. The
-    /// property's <c>init</c> accessor converts assigned lists for PowerShell, but C# does not call that accessor for the initial value.
+    /// Use this instead of <c>[]</c> to initialize a list property, because C# does not call the <c>init</c> accessor for the initial
+    /// value.
     /// </summary>
     public static IReadOnlyList<T> Empty<T>() => new Items<T>([]);
 

@@ -27,8 +27,7 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     /// </summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => AssemblyLoadContext.Default.Resolving -= ResolveCore;
 
-    // Loads EtcdHa.Core when the default load context cannot find it. Any other missing assembly is ignored, because it does not belong to
-    // this module.
+    // Any other missing assembly does not belong to this module.
     private static Assembly? ResolveCore(AssemblyLoadContext context, AssemblyName name) =>
         name.Name == DependencyLoadContext.EntryAssembly ? DependencyLoadContext.Instance.LoadFromAssemblyName(name) : null;
 
@@ -36,8 +35,7 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     {
         public const string EntryAssembly = "EtcdHa.Core";
 
-        // The single load context for the module's dependencies in this process. Import-Module -Force reuses this context, because its
-        // assemblies cannot be unloaded while a runspace uses them.
+        // Import-Module -Force reuses this context, because its assemblies cannot be unloaded while a runspace uses them.
         public static readonly DependencyLoadContext Instance = new();
 
         private static readonly string Folder =
@@ -48,8 +46,7 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
 
-        // Loads an assembly from the module's Dependencies folder. For any other assembly (.NET, PowerShell, EtcdHa.Model), returns null,
-        // so that the default load context supplies it.
+        // Returns null for .NET, PowerShell and EtcdHa.Model, so that the default context supplies them.
         protected override Assembly? Load(AssemblyName assemblyName)
         {
             string file = assemblyName.Name + ".dll";

@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Tests;
 
 /// <summary>
-/// What a real kubeadm was given and what came out: a folder <c>kubeadm-version/case</c>, or certificates alone, a dump
-/// <c>public/NN-certs-k8sversion.txt</c>. A new folder is a new case.
+/// The input and output of a real kubeadm: a folder <c>kubeadm-version/case</c>, or a dump <c>public/NN-certs-k8sversion.txt</c> that has
+/// only certificates. A new folder is a new case.
 /// </summary>
 internal sealed partial record GoldenCase(string Name)
 {
@@ -21,26 +21,21 @@ internal sealed partial record GoldenCase(string Name)
         .Select(f => Path.GetRelativePath(Golden.PathOf(""), Path.GetDirectoryName(f)!).Replace('\\', '/'))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>The folders but those with a field kubeadm does not know.</summary>
+    /// <summary>The folders, except those with a field that kubeadm does not know.</summary>
     public static TheoryData<string> Readable => [.. Folders.Where(n => !n.EndsWith("/unknown-field", StringComparison.Ordinal))];
 
-    /// <summary>The folders with a manifest.</summary>
     public static IEnumerable<string> WithManifest => Folders.Where(n => File.Exists(Golden.PathOf(n + "/etcd.yaml")));
 
-    /// <summary>The dumps of certificates.</summary>
     public static IEnumerable<string> Dumps =>
         Directory.EnumerateFiles(Golden.PathOf("public"), "*-certs-k8s*.txt").Select(f => "public/" + Path.GetFileName(f)).Order(StringComparer.Ordinal);
 
-    /// <summary>The folders and dumps with certificates.</summary>
     public static IEnumerable<string> WithCertificates => [.. Folders.Where(n => File.Exists(Golden.PathOf(n + "/pki/etcd/ca.crt"))), .. Dumps];
 
     /// <summary>The version of the kubeadm that was run.</summary>
     public KubernetesVersion Kubeadm => KubernetesVersion.Parse(VersionInName().Match(Name).Groups[1].Value);
 
-    /// <summary>The configuration's text.</summary>
     public string ConfigText => Golden.Text($"{Name}/config.yaml");
 
-    /// <summary>The manifest.</summary>
     public string Manifest => Golden.Text($"{Name}/etcd.yaml");
 
     /// <summary>The images that <c>kubeadm config images list</c> printed.</summary>
@@ -48,7 +43,7 @@ internal sealed partial record GoldenCase(string Name)
 
     public bool HasImages => File.Exists(Golden.PathOf($"{Name}/images-list.txt"));
 
-    /// <summary>What the configuration says; what it does not is the machine's, where kubeadm was run, or kubeadm's own.</summary>
+    /// <summary>The configuration, with missing values taken from the machine where kubeadm ran or from kubeadm's version.</summary>
     public KubeadmEtcdConfig Config()
     {
         KubeadmEtcdConfig config = Said();
@@ -60,7 +55,7 @@ internal sealed partial record GoldenCase(string Name)
         };
     }
 
-    /// <summary>What the configuration says, and nothing else.</summary>
+    /// <summary>The configuration without any defaults.</summary>
     public KubeadmEtcdConfig Said()
     {
         // kubeadm drops unknown fields with a warning; the reader refuses them, which its own tests show.
@@ -82,10 +77,9 @@ internal sealed partial record GoldenCase(string Name)
         throw new InvalidOperationException($"{Name} has too many unknown fields.");
     }
 
-    /// <summary>A certificate's text by its base name.</summary>
     public string Certificate(string baseName) => IsDump ? FromDump(baseName) : Golden.Text($"{Name}/pki/{baseName}.crt");
 
-    /// <summary>The topology the certificates were made for, of one member; its Kubernetes version is that of the kubeadm.</summary>
+    /// <summary>The single-member topology for which the certificates were issued. It has kubeadm's Kubernetes version.</summary>
     public EtcdTopology CertificateTopology()
     {
         EtcdTopology machine = Machine();
@@ -112,8 +106,8 @@ internal sealed partial record GoldenCase(string Name)
     }
 
     /// <summary>
-    /// The leaves' profiles. EtcdHa gives every member its own address as a SAN in the configuration, as the page does; where this
-    /// case's configuration did not, a kubeadm that keeps duplicates has it once only.
+    /// The profiles of the leaves. Like the kubeadm guide, EtcdHa configures each member's address as a SAN. If this case's configuration
+    /// does not, the address appears only once, even with a kubeadm that keeps duplicates.
     /// </summary>
     public IEnumerable<CertificateProfile> Leaves()
     {
@@ -135,7 +129,7 @@ internal sealed partial record GoldenCase(string Name)
         return section[section.IndexOf("-----BEGIN", StringComparison.Ordinal)..].TrimEnd() + "\n";
     }
 
-    // Without a configuration, the machine kubeadm ran on named member and address; only the certificates still tell them.
+    // Without a configuration, kubeadm used the name and address of its machine. Only the certificates record them.
     private EtcdTopology Machine()
     {
         using X509Certificate2 server = X509CertificateLoader.LoadCertificate(Pem.Certificates(Certificate(KubeadmCertificates.ServerName)).Single());

@@ -20,7 +20,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
 
     private static readonly string[] Columns = ["config", "manifest", .. CertificateNames.Select(n => n.Split('/')[^1]), "images"];
 
-    /// <summary>What a configuration of the page has as extra arguments, and nothing else.</summary>
+    /// <summary>The extra arguments of a configuration in the kubeadm guide.</summary>
     private static readonly string[] PageArguments =
     [
         "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state", "listen-client-urls", "listen-peer-urls", "name",
@@ -77,7 +77,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
 
     private static string[] Public(string file, string manifest) => [file, Nothing, manifest, .. CertificateNames.Select(_ => Nothing), Nothing];
 
-    // The text of a configuration is ours to write only where it is the page's: two documents, its arguments, no other setting.
+    // Only a configuration in the form of the kubeadm guide can be compared: two documents, the guide's arguments, and no other settings.
     private static string Config(GoldenCase golden)
     {
         KubeadmEtcdConfig said = golden.Said();

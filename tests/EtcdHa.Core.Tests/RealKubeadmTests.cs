@@ -48,7 +48,7 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
                 differences.AddRange(changed.Select(file => Path.Combine(folder, file)));
                 Array.ForEach(update ? [] : changed, file => output.WriteLine($"kubeadm {version} now writes {Path.Combine(name, file)} as:\n{files[file]}"));
 
-                // The whole case is replaced, because certificates only fit the CA that signed them.
+                // The whole case is replaced, because certificates are valid only with the CA that signed them.
                 foreach ((string file, string text) in update && changed.Length > 0 ? files : [])
                 {
                     Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder, file))!);

@@ -10,12 +10,10 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Everything that an operation needs to work on one cluster. The context does not own its connections: the code that created the context
-/// closes them. Copies made with <c>with</c> share the same connections.
+/// Everything that a procedure needs to work on one cluster. Copies share the connections, and the code that created the context closes
+/// them.
 /// </summary>
-/// <param name="StagingPath">The staging folder, as an absolute path. It need not exist.</param>
-/// <param name="Hosts">The SSH connections to the members' hosts.</param>
-/// <param name="Etcd">The client for etcd's API.</param>
+/// <param name="StagingPath">An absolute path. The folder need not exist.</param>
 internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath, ClusterHosts Hosts, IEtcdClusterClient Etcd)
 {
     public OperationSettings Settings { get; init; } = new();
@@ -27,21 +25,18 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>
-    /// The identity and the log of the running cmdlet. When the cmdlet changes a host, the identity is written to the host's lock and
-    /// journal, to show who made the change.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The cmdlet is read-only. Only a cmdlet that changes hosts has an identity.</exception>
+    /// <summary>The identity and the log of the running cmdlet. The identity is written to each changed host's lock and journal.</summary>
+    /// <exception cref="InvalidOperationException">The cmdlet is read-only.</exception>
     public HostRun Run
     {
         get => field ?? throw new InvalidOperationException("This operation is read-only and must not change a host.");
         init;
     }
 
-    /// <summary>Opens SSH connections to hosts that are not the host of an etcd member.</summary>
+    /// <summary>Opens SSH connections to hosts that are not members.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
-    /// <summary>The <see cref="ClusterGuard"/> that ran the safety checks for this command; null if the checks have not run.</summary>
+    /// <summary>Null if the cluster guard has not run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
 
     /// <summary>The facts in which the runner found no reason to refuse the operation, just before the procedure plans.</summary>
@@ -51,33 +46,22 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
 
-    /// <summary>Returns a copy of this context that uses a different topology object for the same cluster.</summary>
     public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
 
-    /// <summary>Returns a copy of this context that reports progress, warnings and failures to the given callbacks.</summary>
     public ClusterContext With(RunEvents events) => this with { Events = events };
 
-    /// <summary>
-    /// Allows the operation to make changes on the hosts. The operation locks each host before its first change on that host.
-    /// </summary>
+    /// <summary>Allows changes on the hosts. Each host is locked before its first change.</summary>
     public void BeginChanges() => Hosts.Begin(Run);
 
-    /// <summary>
-    /// Creates a quorum guard. An operation must use one guard for all the members that it stops or restarts, because the guard remembers
-    /// how long the cluster has been stable.
-    /// </summary>
+    /// <summary>Use one guard for all members of an operation, because it remembers how long the cluster has been stable.</summary>
     public QuorumGuard NewQuorumGuard() => new(Topology, Hosts, Etcd, Settings, Log, Clock);
 
-    /// <summary>Starts a polling loop with the poll interval from <see cref="Settings"/>.</summary>
     public Poll StartPoll(TimeSpan timeout) => new(Clock, timeout, Settings.PollInterval);
 
-    /// <summary>
-    /// Queries the etcd of every member. Also inspects the hosts of the members listed in <paramref name="hostsOf"/>. Changes nothing.
-    /// </summary>
+    /// <summary>Queries every member, and inspects the hosts of <paramref name="hostsOf"/>.</summary>
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
 
-    /// <summary>Reads the member list from the running cluster.</summary>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
     public async Task<EtcdQuorum> ReadMemberListAsync(CancellationToken cancellationToken)
     {
@@ -96,16 +80,12 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             return MemberStatuses.Of(view, member, entry, log) with { StagingPath = StagingPath, HostName = Hosts.NameOf(member) };
         }));
 
-    /// <summary>
-    /// Locks the hosts of the given members, and skips unreachable hosts. Use this method for operations that do not need to protect the
-    /// quorum.
-    /// </summary>
+    /// <summary>For operations that do not need to protect the quorum. Unreachable hosts are skipped.</summary>
     public Task LockReachableAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => ClusterLock.AcquireReachableAsync(Hosts, members, cancellationToken);
 
     /// <summary>
-    /// Runs <paramref name="work"/> for the given members' hosts in parallel. If the work fails on one host, the error is reported to
-    /// <see cref="RunEvents.HostFailed"/>, and the work continues on the other hosts.
+    /// Runs the work in parallel. A host's failure goes to <see cref="RunEvents.HostFailed"/>, and the other hosts continue.
     /// </summary>
     public Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -124,9 +104,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>
-    /// Restarts or defragments the given members one at a time, using <see cref="QuorumGuard.RollAsync"/>. If this fails on one
-    /// member, the remaining members are skipped. The failed member and the skipped members are reported to
-    /// <see cref="RunEvents.HostFailed"/>.
+    /// Calls <see cref="QuorumGuard.RollAsync"/>, and reports a failed member and the skipped ones to <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,

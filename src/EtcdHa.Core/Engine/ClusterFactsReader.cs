@@ -228,8 +228,8 @@ internal sealed class ClusterFactsReader(
 
     private ClusterFacts WithStagingFolder(IEnumerable<InspectedHost> inspected)
     {
-        // If the command's topology lacks the cluster ID or the initial-cluster-token, take the missing value from the topology in the
-        // staging folder. For example, Restore-EtcdCluster has no token at this point, because it generates a new token later.
+        // The staged topology supplies a missing cluster ID or token. For example, a restore has no token yet, because it generates one
+        // later.
         EtcdTopology? staged = TopologyStore.FindStaged(stagingPath);
         EtcdTopology known = topology with
         {
@@ -263,16 +263,14 @@ internal sealed class ClusterFactsReader(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // Returns the member with the name under which the staging folder stores its newest certificates. Normally, this is the member's
-        // current name. If a command that renames the member was interrupted, the certificates may already be stored under the new name.
+        // After an interrupted rename, the newest certificates may already be staged under the new name.
         EtcdMember StagedAs(EtcdMember member) => Request is { Operation: ClusterOperation.ChangeMember }
             && Request.IsTarget(member) && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
-    // Finds running members that the topology does not list, which shows that the topology is outdated. This method is used when the
-    // cluster has no quorum, so it reads the member list from files on the hosts instead of querying etcd. Those files may still list a
-    // member that was replaced after its host was lost, so a member is returned only if its host responds.
+    // Finds running members that an outdated topology lacks. Without a quorum, the member list comes from files on the hosts. These may
+    // still list a member that was replaced, so a member counts only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -282,8 +280,8 @@ internal sealed class ClusterFactsReader(
                     : null));
         return [.. found.OfType<string>()];
 
-        // Checks whether a host responds and still belongs to this cluster. The host is queried over SSH first, because SSH works even if
-        // etcd is stopped. If SSH fails, for example because the host key is unknown, the host is queried through etcd's API.
+        // Checks whether a host responds and still belongs to this cluster. SSH comes first, because it works even if etcd is stopped. If
+        // it fails, for example on an unknown host key, etcd's API is tried.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
             HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
@@ -295,9 +293,8 @@ internal sealed class ClusterFactsReader(
 
             try
             {
-                // The health check selects its client certificate by member name, but the staging folder has no certificate for a member
-                // that is not in the topology. Query this member under the name of the topology's first member, so that the check finds a
-                // certificate.
+                // The client certificate is selected by member name, and none is staged for an unlisted member. So borrow the first
+                // member's name.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await etcd.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
@@ -308,9 +305,8 @@ internal sealed class ClusterFactsReader(
         }
     }
 
-    // Checks whether the cluster ever had a quorum. An existing data directory is no evidence, because etcd creates it before the first
-    // quorum. The method reads the members' databases instead: a revision above 1, or a Raft index above the number of members, shows a
-    // past quorum. If a database cannot be read, the method returns true.
+    // A data directory is no evidence of a past quorum, because etcd creates it before the first one. A revision above 1 is, and so is a
+    // Raft index above the number of members. An unreadable database counts as committed data.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

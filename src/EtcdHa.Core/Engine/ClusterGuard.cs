@@ -11,17 +11,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Decides whether a command may change the members' hosts. This class inspects all reachable hosts, including hosts that the command will
-/// not change, and checks them against the <see cref="SafetyRules"/>. The check is repeated when the command locks the hosts. If a host
-/// turns out to belong to another cluster, this class also prevents the command from connecting to that host again.
+/// Checks all reachable hosts, not only the targets, against the <see cref="SafetyRules"/>, and checks again when they are locked. It also
+/// keeps the command from connecting again to a host of another cluster.
 /// </summary>
-/// <param name="hosts">The command's SSH connections to the hosts.</param>
 internal sealed class ClusterGuard(
     EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, IEtcdClusterClient etcd, int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // How long the result of inspecting the hosts stays valid. The hosts can change while a command waits at a confirmation prompt. If the
-    // result is older than this limit when the command locks the hosts, the command therefore inspects the hosts again.
+    // The hosts can change during a confirmation prompt, so an older inspection is repeated when they are locked.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<string, EtcdHostException> _foreign = new(StringComparer.Ordinal);
@@ -115,8 +112,8 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>
-    /// Performs two cleanup tasks that an earlier command may have left undone: recording the cluster ID in the topology, and removing the
-    /// temporary files of a finished restore from the hosts. Do not call this method when -WhatIf is set.
+    /// Finishes what an earlier command may have left undone: records the cluster ID in the topology, and removes the working files of a
+    /// finished restore. Must not be called with -WhatIf.
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {

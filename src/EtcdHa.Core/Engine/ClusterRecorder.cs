@@ -79,7 +79,6 @@ internal static class ClusterRecorder
         return record;
     }
 
-    /// <summary>Saves records on the members' hosts.</summary>
     public static Task WriteAsync(
         ClusterContext context, IEnumerable<EtcdMember> members, IReadOnlyList<ClusterRecord> records, CancellationToken cancellationToken)
         => Task.WhenAll(members.Select(async member =>

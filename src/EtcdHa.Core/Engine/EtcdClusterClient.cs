@@ -6,13 +6,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>
-/// Calls etcd's API with the healthcheck client certificate. The certificate is read from the staging folder. If the staging folder does
-/// not have the certificate, it is read from a member's host.
-/// </summary>
+/// <summary>Calls etcd's API with the healthcheck client certificate from the staging folder, or else from a member's host.</summary>
 /// <param name="hosts">The hosts to read the certificate from; null to use only the staging folder.</param>
-/// <param name="stagingPath">The absolute path of the staging folder. The folder is not read until the first etcd request, because the
-/// folder may still be empty when the cmdlet starts.</param>
+/// <param name="stagingPath">An absolute path. The folder is read at the first request, because it may still be empty when the cmdlet
+/// starts.</param>
 internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, string stagingPath, TimeSpan commandTimeout)
     : IEtcdClusterClient, IAsyncDisposable
 {
@@ -67,8 +64,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Returns the earliest expiry time among the CA certificate and the members' peer certificates. Server certificates are not included,
-    /// because the etcd health check already reports their expiry.
+    /// Returns the earliest expiry of the CA and the peer certificates. The health check already reports the server certificates.
     /// </summary>
     /// <param name="cancellationToken">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
     public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Engine;
 
-/// <summary>An error that occurred while a cmdlet was working on a cluster, together with the affected member.</summary>
+/// <summary>An error of an operation, with the affected member.</summary>
 /// <param name="Member">The member whose host failed; null if the error does not concern a single member.</param>
 internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 {
@@ -14,14 +14,13 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 }
 
 /// <summary>
-/// Thrown to abort the current step of a cluster operation when at least one host has failed. The hosts' errors have already been reported
-/// to <see cref="RunEvents.HostFailed"/>. <see cref="Runner"/> catches this exception.
+/// Ends the current phase after hosts have failed. Their errors were already reported to <see cref="RunEvents.HostFailed"/>.
+/// <see cref="Runner"/> catches it.
 /// </summary>
 internal sealed class HostsFailedException() : Exception("At least one host failed.");
 
 /// <summary>
-/// Thrown when a cluster operation did not complete. The message lists every error, the changes that were made, and the state of the
-/// cluster.
+/// A procedure did not complete. The message lists every error, the changes that were made, and the state of the cluster.
 /// </summary>
 internal sealed class ProcedureFailedException(EtcdOperation operation, IReadOnlyList<Failure> failures)
     : Exception(ProcedureText.Failure(operation), failures[0].Error)
@@ -30,6 +29,5 @@ internal sealed class ProcedureFailedException(EtcdOperation operation, IReadOnl
 
     public IReadOnlyList<Failure> Failures => failures;
 
-    /// <summary>The first error that occurred, which is treated as the cause of the failure.</summary>
     public Failure Cause => failures[0];
 }

@@ -26,8 +26,6 @@ internal sealed class HostFailures
     public override string ToString()
         => string.Join("; ", _errors.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => f.Value.Message));
 
-    /// <summary>Throws if a failure was recorded for any host.</summary>
-    /// <exception cref="HostsFailedException">At least one host failed.</exception>
     public void ThrowIfAny()
     {
         if (Count > 0)

@@ -8,8 +8,8 @@ namespace EtcdHa.Core.Engine;
 internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient tunneled)
 {
     /// <summary>
-    /// If no member is healthy and a TLS handshake timed out, repeats the health check from the hosts. That tells members that wait for a
-    /// quorum from a network fault between the workstation and the hosts.
+    /// If no member is healthy and a TLS handshake timed out, repeats the health check from the hosts. That distinguishes members that wait
+    /// for a quorum from a network fault between the workstation and the hosts.
     /// </summary>
     /// <returns>The members that complete no handshake with their own hosts either.</returns>
     public async Task<EtcdMember[]> AwaitingFirstQuorumAsync(CancellationToken cancellationToken)

@@ -110,8 +110,7 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
         }
         catch (EtcdSshException)
         {
-            // This host's SSH settings are invalid, so show the member's address instead of its SSH target. The invalid settings are
-            // reported later, when the command needs to connect to the host.
+            // The invalid SSH settings are reported later, when the command connects to the host.
             return $"{member} ({member.Address})";
         }
     }

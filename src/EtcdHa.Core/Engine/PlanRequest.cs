@@ -11,10 +11,7 @@ namespace EtcdHa.Core.Engine;
 /// <param name="StagingPath">The absolute path of the staging folder. The folder need not exist.</param>
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
-    /// <summary>
-    /// A pool of pre-generated private keys. Executing the plan takes a key from this pool for each new certificate. If the pool is null,
-    /// each key is generated when it is needed.
-    /// </summary>
+    /// <summary>Private keys that were generated in advance for new certificates; null to generate each key when it is needed.</summary>
     public KeyPool? Keys { get; init; }
 
     /// <summary>The manifests to edit instead of replace, by member name. Empty if the command applies the topology.</summary>

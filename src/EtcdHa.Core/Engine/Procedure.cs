@@ -2,14 +2,11 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>
-/// The plan of a cluster operation (<see cref="Procedure"/>): the steps that the operation must run, given the current state of the
-/// cluster.
-/// </summary>
-/// <param name="Summary">One sentence that tells the user what the operation will do, in the imperative and without a final period.</param>
+/// <summary>The phases that a <see cref="Procedure"/> must run in the cluster's current state.</summary>
+/// <param name="Summary">What the procedure will do, as one imperative sentence without a period.</param>
 internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases)
 {
-    /// <summary>The steps of the plan, in the order in which they run. Steps that have nothing to do are left out.</summary>
+    /// <summary>The phases in order, without those that have nothing to do.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
     /// <summary>
@@ -35,19 +32,13 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>The sentence after "Downtime:"; null if only -AllowQuorumLoss can cause any.</summary>
     public string? Downtime { get; init; }
 
-    /// <summary>Whether the plan disturbs no running member. A single step of the guide then needs no confirmation.</summary>
+    /// <summary>Whether the plan disrupts no running member. A cmdlet of the guide then needs no confirmation.</summary>
     public bool IsRoutine { get; init; }
 
-    /// <summary>
-    /// The errors that caused hosts to be excluded from the plan. The plan runs on the remaining hosts, and these errors are reported after
-    /// the plan has run.
-    /// </summary>
+    /// <summary>The errors of the hosts that the plan leaves out. They are reported after the plan has run on the other hosts.</summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
-    /// <summary>
-    /// An optional function that locks the hosts before the plan runs. If this property is null, the default locking is used: all reachable
-    /// member hosts are locked, and the plan runs only if a majority of the member hosts is reachable.
-    /// </summary>
+    /// <summary>Locks the hosts. If null, all reachable hosts are locked, and they must be a majority.</summary>
     public PhaseAction? Lock { get; init; }
 
     /// <summary>
@@ -56,27 +47,20 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
-    /// <summary>
-    /// A locking function that locks no host. Assign it to <see cref="Lock"/> if the plan does not change any member's host.
-    /// </summary>
+    /// <summary>The <see cref="Lock"/> of a plan that changes no member's host.</summary>
     public static PhaseAction NoHosts { get; } = _ => Task.CompletedTask;
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The verification steps that run even if the plan has nothing to change.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
 /// <summary>
-/// An operation that changes a cluster. The operation inspects the cluster and returns a plan. <see cref="Runner"/> then asks the user to
-/// confirm the plan, locks the hosts, and runs the plan. Each instance of this class is used only once.
+/// An operation that changes a cluster. It returns a plan, which <see cref="Runner"/> runs. An instance is used only once.
 /// </summary>
 internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 {
-    /// <summary>
-    /// The topology that the cmdlet returns in its <see cref="EtcdOperation"/> result. A plan step that changes the cluster's members or
-    /// settings stores the updated topology in this property.
-    /// </summary>
+    /// <summary>The topology for the <see cref="EtcdOperation"/> result. A phase that changes the members or settings updates it.</summary>
     public EtcdTopology Topology { get; protected set; } = context.Topology;
 
     /// <summary>Whether the procedure needs to write the staging folder. If false, the folder may be missing or read-only.</summary>
@@ -87,12 +71,11 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 
     protected ClusterContext Context => context;
 
-    /// <summary>The quorum guard that all steps of this cluster operation share.</summary>
+    /// <summary>The one quorum guard that all phases share.</summary>
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
     /// <summary>
-    /// Inspects the cluster and returns the plan of this operation, without changing anything. <see cref="Runner"/> calls this method
-    /// twice: first to show the plan to the user for confirmation, and again after the hosts are locked.
+    /// Inspects the cluster and changes nothing. <see cref="Runner"/> calls it before the confirmation, and again after the lock.
     /// </summary>
     public abstract Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken);
 
@@ -102,16 +85,14 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     protected virtual ValueTask CloseAsync() => ValueTask.CompletedTask;
 }
 
-/// <summary>A cluster operation that first observes the cluster, and then derives its plan only from the observed state.</summary>
-/// <typeparam name="TState">An immutable record of the observed cluster state.</typeparam>
+/// <summary>A procedure whose plan is a pure function of the observed state.</summary>
+/// <typeparam name="TState">An immutable record.</typeparam>
 internal abstract class Procedure<TState>(ClusterContext context) : Procedure(context)
 {
     public sealed override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
         => Plan(await ObserveAsync(cancellationToken));
 
-    /// <summary>
-    /// Reads the state of the cluster without changing anything. Throws if the operation cannot be planned for a cluster in that state.
-    /// </summary>
+    /// <summary>Changes nothing. Throws if no plan is possible in the cluster's state.</summary>
     protected abstract Task<TState> ObserveAsync(CancellationToken cancellationToken);
 
     protected abstract ProcedurePlan Plan(TState state);

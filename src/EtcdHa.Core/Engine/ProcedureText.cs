@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>A progress message which reports that one step of a plan (an <see cref="EtcdPhase"/>) has ended.</summary>
-/// <param name="Number">The position of the step in the plan, starting at 1.</param>
-/// <param name="Count">The number of steps in the plan.</param>
+/// <summary>Reports that a phase has ended.</summary>
+/// <param name="Number">The phase's position in the plan, starting at 1.</param>
+/// <param name="Count">The number of phases in the plan.</param>
 internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
 {
     /// <summary>Returns a progress line such as <c>[5/9] swap-data: Completed (4.2 s)</c>.</summary>
@@ -17,10 +17,7 @@ internal static class ProcedureText
 {
     public const string NothingChanged = "Nothing was changed.";
 
-    /// <summary>
-    /// Formats the message for a failed cluster operation. The message lists every error, what was changed, the state of the cluster, and
-    /// how to continue.
-    /// </summary>
+    /// <summary>Lists every error, what was changed, the state of the cluster, and how to continue.</summary>
     public static string Failure(EtcdOperation operation)
         => string.Join('\n', SameCause.Merge(operation.Errors, error => error.Member, WithoutOutcome).Append(operation.Outcome switch
         {
@@ -30,8 +27,8 @@ internal static class ProcedureText
             _ => "All other changes were made.",
         }));
 
-    // Many error messages end by saying that nothing was changed. Only the operation knows whether that is true, because the same check
-    // can fail before the first change or after it. The last line of the failure message therefore states the outcome instead.
+    // Many errors end by saying that nothing was changed, but the same check can also fail after the first change. The last line of the
+    // failure message states the outcome instead.
     private static string WithoutOutcome(EtcdOperationError error)
         => error.Message.Replace(" " + NothingChanged, "", StringComparison.Ordinal);
 

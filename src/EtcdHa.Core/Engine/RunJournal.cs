@@ -4,9 +4,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Locks the staging folder and the hosts before a command makes its first change. Before each stage of the command starts, this class
-/// records the stage in the staging folder's journal. It also warns if that journal, or the journal on a host, shows that an earlier
-/// command was interrupted.
+/// Takes a command's locks, and records each phase in the staging folder's journal before it starts. It also warns if this journal or a
+/// host's shows that an earlier command was interrupted.
 /// </summary>
 internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposable
 {
@@ -15,9 +14,9 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
 
     private RunIdentity Identity => hostRun.Identity;
 
-    /// <summary>Locks the staging folder and then the hosts. Afterwards, records in the journal that the command has started.</summary>
-    /// <param name="isRequired">Whether the command needs the staging folder. If false, a missing or read-only staging folder is not an
-    /// error. The command then runs without locking that folder and without writing a journal there.</param>
+    /// <summary>Locks the staging folder, then the hosts, and then records the start of the command.</summary>
+    /// <param name="isRequired">If false, the command runs without the lock and the journal of a missing or read-only staging
+    /// folder.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
     public async Task BeginAsync(string stagingPath, bool isRequired, PhaseAction lockHosts, CancellationToken cancellationToken)
     {
@@ -59,8 +58,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         }
     }
 
-    /// <summary>Records in the staging folder's journal that one part of the plan is starting.</summary>
-    /// <param name="number">The position of that part in the plan. The first part has the number 1.</param>
+    /// <param name="number">The phase's position in the plan, starting at 1.</param>
     public void PhaseStarting(int number, Phase phase)
         => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() });
 
@@ -74,9 +72,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         Dispose();
     }
 
-    /// <summary>
-    /// Closes the journal and releases the staging folder's lock. The hosts' locks are released when their connections close.
-    /// </summary>
+    /// <summary>Releases the staging folder's lock. The hosts' locks are released when their connections close.</summary>
     public void Dispose()
     {
         _journal?.Dispose();

@@ -5,15 +5,13 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Runs a cluster operation (a <see cref="Procedure"/>). The runner creates a plan, checks the preconditions, and asks the user to confirm.
-/// It then locks the staging folder and the hosts, and repeats the planning and the checks. Finally, it applies and verifies each part of
-/// the plan in order, and stops at the first failure. Running a failed command again resumes the operation, because every plan starts from
-/// the cluster's current state.
+/// Runs a <see cref="Procedure"/>: plans, checks the preconditions, asks for confirmation, locks, plans and checks again, and then runs the
+/// phases until the first failure. A second run resumes, because every plan starts from the cluster's current state. The rest of this
+/// folder is what all procedures share: the context, the cluster guard, the facts reader and the journal.
 /// </summary>
 internal sealed class Runner
 {
-    // After an operation fails, EtcdHa queries the cluster's status to include it in the error message. This timeout keeps unresponsive
-    // members from delaying that message for long.
+    // Limits how long unresponsive members can delay the error message, which includes the cluster's state.
     private static readonly TimeSpan StateTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentQueue<Failure> _failures = [];
@@ -40,8 +38,7 @@ internal sealed class Runner
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
 
-            // Show each warning only once. The cluster is inspected both before and after the hosts are locked, and both inspections can
-            // produce the same warning.
+            // Show each warning once, because the inspections before and after the lock can produce the same one.
             Warning = text =>
             {
                 if (_warnings.TryAdd(text, _warnings.Count))
@@ -52,14 +49,10 @@ internal sealed class Runner
         });
     }
 
-    /// <summary>
-    /// Creates the plan for a cluster operation (a procedure), asks the user to confirm the plan, and then runs the plan.
-    /// </summary>
     /// <param name="create">Creates the procedure from a context that reports its events to this runner.</param>
-    /// <param name="confirm">Receives the text of the plan, and returns false to cancel the procedure. It is not called if there is nothing
-    /// to change.</param>
-    /// <returns>The result of the procedure; null if the plan was not confirmed, as with -WhatIf.</returns>
-    /// <exception cref="ProcedureFailedException">A precondition was not met, a part of the plan failed, or a host was skipped.</exception>
+    /// <param name="confirm">Returns false to cancel. It is not called if there is nothing to change.</param>
+    /// <returns>Null if the plan was not confirmed, as with -WhatIf.</returns>
+    /// <exception cref="ProcedureFailedException">A precondition or a phase failed, or a host was skipped.</exception>
     public static async Task<EtcdOperation?> RunAsync(
         ClusterContext context, Func<ClusterContext, Procedure> create, Func<PlanPrompt, Task<bool>> confirm,
         CancellationToken cancellationToken)
@@ -101,8 +94,7 @@ internal sealed class Runner
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
 
-        // Mark the command as failed now, and clear the mark only when the operation completes. If the command exits early, the journals on
-        // the hosts then record a failure.
+        // Assume a failure until the operation completes, so that the hosts' journals record one if the command exits early.
         _context.Run.HasFailed = true;
         using var journal = new RunJournal(_context.Run, _context.Clock);
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
@@ -125,7 +117,7 @@ internal sealed class Runner
         return outcome;
     }
 
-    // Inspects the cluster and returns the procedure's plan. Returns null if the inspection fails or a precondition is not met.
+    // Returns null if the inspection or a precondition fails.
     private async Task<ProcedurePlan?> PlanAsync(Procedure procedure, CancellationToken cancellationToken)
     {
         _details.Clear();
@@ -178,8 +170,7 @@ internal sealed class Runner
     private async Task<EtcdRunOutcome> RunLockedAsync(
         Procedure procedure, ProcedurePlan shown, RunJournal journal, CancellationToken cancellationToken)
     {
-        // Create the plan again now that the locks are held, because the first plan may be outdated. For example, another command may have
-        // changed the cluster while the confirmation prompt was open.
+        // Plan again, because another command may have changed the cluster before the locks were taken.
         if ((shown.LocksOnDemand ? shown : await PlanAsync(procedure, cancellationToken)) is not { } plan)
         {
             return EtcdRunOutcome.Refused;
@@ -247,8 +238,7 @@ internal sealed class Runner
         }
     }
 
-    // Runs one check or action of a cluster operation. Errors are recorded instead of thrown, except for a cancellation with Ctrl+C.
-    // Returns false if the operation must stop because of an error.
+    // Records errors instead of throwing them, except after Ctrl+C. Returns false if the operation must stop.
     private async Task<bool> TryAsync(PhaseAction? step, CancellationToken cancellationToken)
     {
         int before = _stopping;
@@ -258,8 +248,7 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // One or more hosts failed, so the operation must stop. Do not add another error, because the hosts' errors have already been
-            // reported.
+            // The hosts' errors have already been reported.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -7,10 +7,7 @@ namespace EtcdHa.Core.Engine;
 /// <summary>The connector and target resolver for reaching any host over SSH, such as a control plane host.</summary>
 internal sealed record SshAccess(ISshConnector Connector, SshTargetResolver Targets)
 {
-    /// <summary>
-    /// Creates the object that checks the members' health. It connects to each member directly, and uses an SSH tunnel if the direct
-    /// connection fails. If the topology sets throughSsh, it uses the SSH tunnel from the start.
-    /// </summary>
+    /// <summary>The probe connects directly and falls back to an SSH tunnel. With throughSsh, it always uses the tunnel.</summary>
     public HealthProbe ProbeFor(EtcdTopology topology)
         => new(new EtcdHealthClient(), Connector, Targets, directFirst: !topology.ThroughSsh);
 }

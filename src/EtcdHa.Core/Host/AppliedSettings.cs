@@ -5,12 +5,8 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>
-/// The settings that are actually in effect on a host. They can differ from the topology if another operator has changed the host since the
-/// topology was written.
-/// </summary>
-/// <param name="HasCaKey">Whether the host has the CA's private key.</param>
-/// <param name="Schedule">The schedule of the host's backup timer; null if it has none.</param>
+/// <summary>The settings in effect on a host. They can differ from the topology if another operator has changed the host.</summary>
+/// <param name="Schedule">Null if the host has no backup timer.</param>
 internal sealed record AppliedSettings(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
 {
     public static AppliedSettings None { get; } = new(HasCaKey: false, Schedule: null);

@@ -7,8 +7,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// The SSH sessions to a cluster's hosts, one per host. A session is opened on first use. After a failed attempt, the next caller tries
-/// again.
+/// The sessions to a cluster's hosts, one per host. A session is opened on first use. After a failed attempt, the next caller tries again.
 /// </summary>
 internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, ResolvedSshTarget> resolve) : IAsyncDisposable
 {
@@ -18,17 +17,14 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
-    /// <summary>The safety checks that decide whether the current command may change the hosts; null for a read-only command.</summary>
+    /// <summary>Null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
 
     public ResolvedSshTarget TargetOf(EtcdMember member) => resolve(member);
 
     public string NameOf(EtcdMember member) => resolve(member).ToString();
 
-    /// <summary>
-    /// Permits the running cmdlet to make changes on the hosts. This method locks no host: each host is locked against other cmdlets when
-    /// the running cmdlet first changes it.
-    /// </summary>
+    /// <summary>Permits changes on the hosts. It takes no lock: each host is locked at its first change.</summary>
     public void Begin(HostRun run)
     {
         _run = run;
@@ -38,10 +34,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Marks the running cmdlet as failed, so that the journal on each host records the failure.</summary>
+    /// <summary>Makes the journal on each host record the command as failed.</summary>
     public void Fail() => _run?.HasFailed = true;
 
-    /// <summary>Returns the SSH session to a member's host, and connects if necessary.</summary>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -68,10 +63,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Discards the saved errors, so that the next <see cref="OpenAsync"/> connects again.</summary>
     public void Forget() => _unreported.Clear();
 
-    /// <summary>
-    /// Throws if a member's host belongs to another etcd cluster. Also throws if an earlier inspection of that host
-    /// failed (<see cref="Remember"/>).
-    /// </summary>
+    /// <summary>Throws if the host belongs to another cluster, or if its inspection has failed (<see cref="Remember"/>).</summary>
     public void ThrowIfUnusable(EtcdMember member)
     {
         if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
@@ -85,14 +77,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public bool IsConnected(EtcdMember member)
         => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
-    /// <summary>Returns the session to a member's host if the running command holds the host's lock; otherwise null.</summary>
+    /// <summary>Null unless the running command holds the host's lock.</summary>
     public HostSession? LockedSession(EtcdMember member)
         => IsConnected(member) && _sessions[KeyOf(member)].Value.Result is { IsLocked: true } session ? session : null;
 
-    /// <summary>
-    /// Runs a short script on every host that has an open SSH connection. The script is allowed to change the host. If the connection to a
-    /// host has been lost, that host is skipped.
-    /// </summary>
+    /// <summary>Runs a short script that may change the host on every connected host. Skips a host whose connection is lost.</summary>
     public Task ChangeConnectedAsync(string what, string script, CancellationToken cancellationToken)
         => Task.WhenAll(Open.Select(async session =>
         {
@@ -102,14 +91,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
             }
             catch (EtcdSshException)
             {
-                // Skip a host whose SSH connection fails, so that the script still runs on the remaining hosts.
+                // The script must still run on the other hosts.
             }
         }));
 
-    /// <summary>
-    /// Returns an SSH connection to a member's host, for tunneling to ports that only that host can reach. The connection reuses the
-    /// existing SSH login.
-    /// </summary>
+    /// <summary>Returns a connection for tunneling to ports that only this host can reach. It reuses the existing login.</summary>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public Task<ISshTransport> ConnectAsync(EtcdMember member, CancellationToken cancellationToken)
         => connector.ConnectAsync(resolve(member), cancellationToken);
@@ -149,9 +135,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Switches a member's SSH connection to new settings after the member's name, address or SSH target has changed. From then on, a
-    /// connection request for either the old member definition (<paramref name="before"/>) or the new one (<paramref name="after"/>)
-    /// returns the same connection. That connection uses the new SSH settings, because the old address may no longer work.
+    /// Called when a member's name, address or SSH target has changed. From then on, <paramref name="before"/> and <paramref name="after"/>
+    /// share one session with the new settings, because the old address may no longer work.
     /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {
@@ -163,7 +148,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Closes the SSH connections to all hosts, and cancels any SSH logins that are in progress.</summary>
+    /// <summary>Also cancels the logins that are in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();
@@ -188,8 +173,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    // Identifies one SSH connection. The member name alone is not enough: while a member moves to a replacement host, both its old host and
-    // its new host have a connection.
+    // The name alone is not enough: while a member moves to a new host, both hosts have a connection.
     private sealed record HostKey(string Name, string Address, string? SshTarget)
     {
         public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.SshTarget?.ToString());

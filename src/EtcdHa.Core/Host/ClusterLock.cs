@@ -2,18 +2,15 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Locks a cluster by locking either all of its hosts or none. The locks are stored on the hosts, so that commands from different
-/// workstations see them. Every command starts with the topology's first host. If two commands start at the same time, the command that
-/// locks that host wins. A command never waits for a lock, so there is no deadlock.
+/// Locks all hosts of a cluster or none. The locks are on the hosts, so that other workstations see them. Every command starts with the
+/// topology's first host, which decides between two commands that start together. No command waits for a lock, so there is no deadlock.
 /// </summary>
 internal static class ClusterLock
 {
     /// <summary>
-    /// Locks the hosts of the given members, so that no other EtcdHa command can change them. Each host stays locked until its SSH
-    /// connection closes. If a host cannot be locked, the hosts that are already locked are unlocked immediately.
+    /// Each host stays locked until its connection closes. If one host cannot be locked, the others are unlocked immediately.
     /// </summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked a host. The error identifies that
-    /// command.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>, which identifies the other command.</exception>
     public static async Task AcquireAsync(ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         try
@@ -35,10 +32,8 @@ internal static class ClusterLock
         }
     }
 
-    /// <summary>Acquires the locks of the reachable hosts.</summary>
     /// <returns>The number of locks acquired.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked a host. The error identifies that
-    /// command.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>, which identifies the other command.</exception>
     public static async Task<int> AcquireReachableAsync(
         ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -59,9 +54,7 @@ internal static class ClusterLock
         return there.Length;
     }
 
-    /// <summary>
-    /// Unlocks the hosts of the given members, so that other EtcdHa commands can change them. Unreachable hosts are skipped.
-    /// </summary>
+    /// <summary>Skips unreachable hosts.</summary>
     public static Task ReleaseAsync(ClusterHosts hosts, IEnumerable<EtcdMember> members)
         => Task.WhenAll(members.Select(hosts.ReleaseLockAsync));
 }

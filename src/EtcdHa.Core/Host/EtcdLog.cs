@@ -6,9 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Reads the end of etcd's container log from the kubelet's log directory, to explain why etcd exited or does not start. The container
-/// runtime wraps each log line in either the CRI format or Docker's JSON format. etcd's own message inside the line is either JSON or the
-/// older capnslog text format. JSON is optional in etcd 3.4 and the default from etcd 3.5 on. This class parses all of these formats.
+/// Reads the end of etcd's container log, to explain why etcd exited or does not start. The runtime wraps each line in the CRI format or in
+/// Docker's JSON format. etcd's message inside is capnslog text or JSON, which is optional in etcd 3.4 and the default from 3.5 on.
 /// </summary>
 internal static partial class EtcdLog
 {
@@ -17,9 +16,8 @@ internal static partial class EtcdLog
 
     private const int MaximumLines = 2;
 
-    // A script that prints the last lines of etcd's two newest container log files. The older file is included because a container that has
-    // just restarted has logged little. Files that have not changed for 10 minutes are skipped, because they do not explain a current
-    // failure.
+    // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
+    // minutes does not explain a current failure.
     private const string Script = """
         date '+log-time|%s'
         find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
@@ -51,8 +49,7 @@ internal static partial class EtcdLog
         Fatal,
     }
 
-    /// <summary>Returns a query for the error messages in a member's etcd log.</summary>
-    /// <param name="maxAge">The maximum age of a log line, measured with the host's clock. Older lines are ignored.</param>
+    /// <param name="maxAge">Older lines, by the host's clock, are ignored.</param>
     public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge = null)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
@@ -92,7 +89,6 @@ internal static partial class EtcdLog
     public static int? BusyPort(string errors)
         => AddressInUse().Match(errors) is { Success: true } match ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>Returns a query for whether the member's etcd panics on its data.</summary>
     public static HostQuery<bool> DamageQuery(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
@@ -103,19 +99,17 @@ internal static partial class EtcdLog
         };
     }
 
-    /// <summary>
-    /// Returns the lines of etcd's container log that were written at or after the given time. The time of a line is the timestamp that the
-    /// container runtime added.
-    /// </summary>
+    /// <summary>Returns the lines written at or after the given time, according to the container runtime's timestamps.</summary>
     public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line
         => DateTimeOffset.TryParse(
             Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
             out DateTimeOffset written) && written >= time);
 
-    /// <summary>Returns the messages from etcd's log that explain why etcd exited or is failing.</summary>
-    /// <param name="lines">The log's lines, oldest first.</param>
-    /// <param name="isRunning">Whether etcd is running. If etcd is running, only error messages are returned.</param>
-    /// <returns>At most two messages, joined by <c>"; "</c>. The result is empty if the log has no relevant message.</returns>
+    /// <summary>
+    /// Returns at most two messages that explain why etcd exited or is failing, joined by <c>"; "</c>; empty if there is none.
+    /// </summary>
+    /// <param name="lines">Oldest first.</param>
+    /// <param name="isRunning">If etcd is running, only errors are returned.</param>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
         (Level Level, string Text)[] messages = [.. WholeLines(lines).Select(Parse).Where(l => l.Text.Length > 0)];
@@ -189,13 +183,11 @@ internal static partial class EtcdLog
         }
     }
 
-    // Matches the prefix of a line in Kubernetes' CRI log format, such as "2026-11-26T15:14:42.123456789Z stderr F text". F marks a full
-    // line, and P a partial line.
+    // The prefix of the CRI log format, such as "2026-11-26T15:14:42.123456789Z stderr F text". F is a full line, and P a partial line.
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) (?:F|(?<partial>P)) ")]
     private static partial Regex Cri();
 
-    // Matches the error that etcd logs for an invalid command-line flag. Go's flag package prints this error, followed by etcd's usage
-    // text.
+    // The error of Go's flag package for an invalid flag. etcd's usage text follows it.
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
 
@@ -213,8 +205,7 @@ internal static partial class EtcdLog
     [GeneratedRegex("^(panic|fatal error): ")]
     private static partial Regex GoCrash();
 
-    // Matches the prefix of a line in etcd's older log format (github.com/coreos/pkg/capnslog), such as "2019-06-11 12:03:35.456789 C |
-    // package: text".
+    // The prefix of etcd's older log format (github.com/coreos/pkg/capnslog), such as "2019-06-11 12:03:35.456789 C | package: text".
     [GeneratedRegex(@"^\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?:[\w/.-]+: )?")]
     private static partial Regex Capnslog();
 }

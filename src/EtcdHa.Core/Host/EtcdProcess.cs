@@ -5,15 +5,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>
-/// An etcd process on a host. Only processes that run as root or as the owner of the member's data directory are considered; a process
-/// named etcd that belongs to any other user is ignored.
-/// </summary>
-/// <param name="StartedAt">The start time in clock ticks since boot. Together with the process ID it identifies the process
-/// uniquely.</param>
-/// <param name="Container">The container runtime's ID of the process's container; empty if unknown.</param>
-/// <param name="HoldsData">Whether the process has opened the database file in the topology's data directory, regardless of where that
-/// directory is mounted in the container.</param>
+/// <summary>An etcd process on a host. It counts only if it runs as root or as the owner of the member's data directory.</summary>
+/// <param name="StartedAt">Clock ticks since boot. Together with the ID, it identifies the process.</param>
+/// <param name="Container">The container's ID; empty if unknown.</param>
+/// <param name="HoldsData">Whether the process has opened the database in the topology's data directory, wherever the container mounts
+/// it.</param>
 /// <param name="Ports">The TCP ports that the process listens on.</param>
 internal sealed record EtcdProcess(
     int Id, long StartedAt, string Container, bool HoldsData, IReadOnlyList<int> Ports, IReadOnlyList<string> Arguments,
@@ -22,11 +18,8 @@ internal sealed record EtcdProcess(
     private const char ArgumentSeparator = '\x1f';
     private const char PartSeparator = '\x1e';
 
-    /// <summary>
-    /// Defines two shell functions. <c>config_of FILE</c> prints only selected settings of an etcd configuration file, because the other
-    /// settings may be secret. <c>same_file A B</c> tests whether two paths refer to the same file. <c>same_file</c> relies on the test
-    /// operator <c>-ef</c>. That operator was not in POSIX before 2024, but dash, bash and BusyBox have always supported it.
-    /// </summary>
+    /// <c>config_of FILE</c> prints only selected settings of an etcd configuration file, because the others may be secret. <c>same_file A
+    /// B</c> uses <c>-ef</c>, which was not in POSIX before 2024, but which dash, bash and BusyBox have always supported.
     public const string FileFunctions = """
         # shellcheck disable=SC3013
         same_file() { [ "$1" -ef "$2" ]; }
@@ -44,19 +37,15 @@ internal sealed record EtcdProcess(
 
         """;
 
-    // The shell code that lists the etcd processes on a host. The code avoids pgrep and ss, which a minimal host may lack. For speed, it
-    // starts as few programs as possible. A process that exits during the scan is skipped. If a process uses an etcd configuration file,
-    // the code also prints a few settings from that file, such as the member's identity and the database quota.
+    // Avoids pgrep and ss, which a minimal host may lack, and starts as few programs as possible. A process that exits during the scan is
+    // skipped. If a process has a configuration file, a few of its settings are printed too.
     private static string Function
         => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
     /// <summary>Whether this etcd process has opened a database outside the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
 
-    /// <summary>
-    /// A script that waits up to two seconds for any etcd process to appear on the host. The script only waits; it does not report whether
-    /// a process appeared.
-    /// </summary>
+    /// <summary>Waits up to two seconds for any etcd process to appear, and does not report whether one did.</summary>
     public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
         uptime
         deadline=$((up + 2))
@@ -81,17 +70,13 @@ internal sealed record EtcdProcess(
         => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
 
     /// <summary>
-    /// Checks whether this etcd process uses the given member's data directory or ports, whatever its --name is. Changing the member's
-    /// manifest would stop such a process.
+    /// Whether the process uses the member's data directory or ports, whatever its --name. Changing the member's manifest would stop it.
     /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
         => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
             || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
 
-    /// <summary>
-    /// Checks whether <paramref name="other"/> is this same process. The start time and container are compared too, because process IDs are
-    /// reused.
-    /// </summary>
+    /// <summary>Also compares the start time and the container, because process IDs are reused.</summary>
     public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
 
     /// <summary>Returns a description such as <c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>

@@ -6,17 +6,14 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of the API server on a control plane host.</summary>
-/// <param name="Manifest">The etcd settings in the API server's manifest; null if there is no manifest or it has no etcd settings.</param>
+/// <param name="Manifest">The etcd settings in the API server's manifest; null if there is no manifest or it has none.</param>
 /// <param name="Text">The manifest's text.</param>
-/// <param name="Processes">The API server processes that run in the host's network namespace, with their etcd endpoints. API servers in
-/// other network namespaces are skipped, because they are ordinary workload pods.</param>
-/// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, a change to the manifest has no
-/// effect.</param>
+/// <param name="Processes">Only those in the host's network namespace. Other API servers are ordinary workload pods.</param>
+/// <param name="IsKubeletRunning">Without a running kubelet, a change to the manifest has no effect.</param>
 internal sealed record HostApiServer(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
-    // A script that prints the API server's manifest and lists the running API server processes. From the command line of each process, the
-    // script prints only the --etcd-servers flag. The other arguments are not sent to the workstation.
+    // Of each command line, only --etcd-servers is sent to the workstation.
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'apiserver-manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
@@ -33,7 +30,6 @@ internal sealed record HostApiServer(
         done
         """;
 
-    /// <summary>The path of kubeadm's API server manifest.</summary>
     public static string Path { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "kube-apiserver.yaml");
 
     public static HostQuery<HostApiServer> Query { get; } = new(Script, Read)
@@ -59,7 +55,6 @@ internal sealed record HostApiServer(
 }
 
 /// <summary>A running API server process on a control plane host.</summary>
-/// <param name="StartedAt">When the process started, in clock ticks since the host booted. The process ID and this time together identify
-/// the process uniquely.</param>
+/// <param name="StartedAt">Clock ticks since boot. Together with the ID, it identifies the process.</param>
 /// <param name="Servers">The etcd endpoints on the process's command line.</param>
 internal sealed record ApiServerProcess(int Id, long StartedAt, IReadOnlyList<string> Servers);

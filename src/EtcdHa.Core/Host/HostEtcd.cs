@@ -11,11 +11,10 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of etcd on one host, read from the host's processes and files rather than through etcd's API.</summary>
-/// <param name="All">The etcd processes on the host, except those that run under a user account unrelated to the member.</param>
-/// <param name="Own">The etcd processes that use the data directory or the ports of this host's member.</param>
-/// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, the manifest has no effect.</param>
-/// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
-/// <param name="Data">Which member and cluster own the data in the topology's data directory.</param>
+/// <param name="All">The etcd processes, except those of a user unrelated to the member.</param>
+/// <param name="Own">The processes that use the member's data directory or ports.</param>
+/// <param name="IsKubeletRunning">Without a running kubelet, the manifest has no effect.</param>
+/// <param name="Manifest">Null if there is none. If a manifest exists, etcd may start at any moment.</param>
 internal sealed record HostEtcd(
     IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataOwnership Data)
 {
@@ -26,7 +25,7 @@ internal sealed record HostEtcd(
     private static readonly FileRead ManifestFile = new(FileReadKind.LinkedText, MemberSteps.ManifestPath);
     private static readonly FileRead StoppedFile = new(FileReadKind.LinkedText, MemberSteps.StoppedManifestPath);
 
-    /// <summary>The query for the member's manifest. The result is null if there is no manifest.</summary>
+    /// <summary>The result is null if there is no manifest.</summary>
     public static HostQuery<string?> ManifestQuery { get; } = new("", answer => answer.Files[ManifestFile])
     {
         Files = [ManifestFile, StoppedFile],
@@ -37,18 +36,17 @@ internal sealed record HostEtcd(
         = ManifestQuery with { Read = answer => answer.Files[ManifestFile] is null ? answer.Files[StoppedFile] : null };
 
     /// <summary>
-    /// The text of the manifest that Stop-EtcdMember moved out of the static pod folder; null if the member is not stopped.
-    /// Start-EtcdMember moves this manifest back.
+    /// The manifest that Stop-EtcdMember moved aside, and that Start-EtcdMember moves back; null if the member is not stopped.
     /// </summary>
     public string? Stopped { get; init; }
 
-    /// <summary>The member ID and cluster ID in the data directory; null if there is no data or the IDs cannot be read.</summary>
+    /// <summary>Null if there is no data or its IDs cannot be read.</summary>
     public WalMetadata? DataIds { get; init; }
 
     /// <summary>Whether the database or the write-ahead log is missing from the topology's data directory.</summary>
     public bool LacksDataFiles { get; init; }
 
-    /// <summary>Whether the kubelet service is disabled, so that it does not start at boot.</summary>
+    /// <summary>A disabled kubelet does not start at boot.</summary>
     public bool IsKubeletDisabled { get; init; }
 
     public bool MayRun => Own.Count > 0 || Manifest is not null;
@@ -56,35 +54,24 @@ internal sealed record HostEtcd(
     /// <summary>Whether the manifest is in place but etcd is not running, which usually means that etcd crashed.</summary>
     public bool HasExited => Own.Count == 0 && Manifest is not null;
 
-    /// <summary>Whether the host has no etcd process, no etcd manifest and no etcd data.</summary>
     public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 
-    /// <summary>Information about the host directories and files that the member's manifest mounts as volumes.</summary>
     public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;
 
-    /// <summary>A file system that should hold the member's data but is not mounted; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
-    /// <summary>
-    /// The kubeconfig with which the host's kubelet connects to a Kubernetes cluster; null if the kubelet has no kubeconfig.
-    /// </summary>
+    /// <summary>The kubelet's kubeconfig; null if it has none.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary>
-    /// The settings of the running etcd process. If etcd is not running, the settings in its manifest; null if there is no manifest either.
-    /// Paths in the settings refer to the host's file system, not the container's.
-    /// </summary>
+    /// <summary>The settings of the running etcd, or else of its manifest; null if there is neither. Paths are host paths.</summary>
     public EtcdCommandLine? Settings => Parsed.Running ?? NextStart;
 
-    /// <summary>
-    /// The settings with which the manifest on the host would start etcd; null if the host has no valid manifest. Paths in the settings
-    /// refer to the host's file system, not the container's.
-    /// </summary>
+    /// <summary>The settings with which the manifest would start etcd; null if there is no valid manifest. Paths are host paths.</summary>
     public EtcdCommandLine? NextStart => Parsed.NextStart;
 
     /// <summary>
-    /// Whether etcd will use <c>--force-new-cluster</c> at its next start. The flag is looked up in the manifest. If the manifest does not
-    /// list etcd's flags, for example because a script starts etcd, the flags of the running etcd process are checked instead.
+    /// Whether etcd will use <c>--force-new-cluster</c> at its next start. If the manifest does not list the flags, for example because a
+    /// script starts etcd, the running process decides.
     /// </summary>
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));

@@ -15,10 +15,9 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
     public RemoteShell Shell => _shell ?? throw new InvalidOperationException("The SSH connection to the host has not been opened.");
 
     /// <summary>
-    /// Opens an SSH connection to the host. When reconnecting, also stops any scripts that the dropped connection left running on the host.
-    /// Concurrent callers share one new connection.
+    /// When reconnecting, also stops the scripts that the dropped connection left running. Concurrent callers share one new connection.
     /// </summary>
-    /// <param name="broken">The remote shell of the dropped connection; null when connecting for the first time.</param>
+    /// <param name="broken">The shell of the dropped connection; null for the first connection.</param>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     /// <exception cref="EtcdSshException">The connection failed, or the new connection also dropped.</exception>
     public async Task<RemoteShell> ConnectAsync(RemoteShell? broken, CancellationToken cancellationToken)

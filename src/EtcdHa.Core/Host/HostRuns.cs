@@ -11,9 +11,7 @@ internal static class HostRuns
     /// <summary>The run that holds the host's lock; null if the host is not locked.</summary>
     public static HostQuery<EtcdRunJournal?> Holder { get; } = new(HostLockScript.ReadHolder, RunJournalReader.Holder);
 
-    /// <summary>
-    /// Returns every cmdlet execution (run) in the host's journal, including the one that holds the lock, newest first. Changes nothing.
-    /// </summary>
+    /// <summary>Returns every run in the journal, newest first, including the one that holds the lock.</summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync(
@@ -21,10 +19,9 @@ internal static class HostRuns
         return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
     }
 
-    /// <summary>Removes a host's lock, even though another cmdlet holds the lock.</summary>
-    /// <returns>The journal of the cmdlet that held the lock; null if the host was not locked.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: the lock's holder is still running a script on the host, or a third cmdlet
-    /// acquired the lock while this method was running.</exception>
+    /// <returns>The run that held the lock; null if the host was not locked.</returns>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: the holder is still running a script on the host, or a third command took the
+    /// lock meanwhile.</exception>
     public static async Task<EtcdRunJournal?> BreakLockAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);

@@ -11,8 +11,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// An SSH session with one member's host. The session runs queries and changes on the host, and holds the host's lock while it makes
-/// changes. After a dropped connection, the session retries according to <see cref="ReconnectPolicy"/>.
+/// The session with one host, through which every query and change runs. It holds the host's lock while it makes changes, and retries after
+/// a dropped connection according to <see cref="ReconnectPolicy"/>. The rest of this folder has the queries and scripts for one host: its
+/// files, certificates, kubelet, data directory, backup timer and lock.
 /// </summary>
 internal sealed class HostSession(HostLink link, ResolvedSshTarget target, ReconnectPolicy policy, OperationLog log) : IAsyncDisposable
 {
@@ -35,8 +36,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     private HostLock Lock => _lock
         ?? throw new InvalidOperationException($"{HostName}: a read-only session tried to change the host.");
 
-    /// <summary>Connects to a host over SSH, and returns a session for querying or changing that host.</summary>
-    /// <param name="run">The running cmdlet that may change the host through the session; null for a read-only session.</param>
+    /// <param name="run">The run that may change the host; null for a read-only session.</param>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     public static async Task<HostSession> OpenAsync(
@@ -55,10 +55,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         return session;
     }
 
-    /// <summary>
-    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. Calling this method again for the same
-    /// cmdlet does nothing. If the cmdlet has already locked the host, it therefore keeps that lock.
-    /// </summary>
+    /// <summary>Allows the run to change the host. A second call for the same run does nothing, so the run keeps its lock.</summary>
     public void Begin(HostRun run)
     {
         if (!ReferenceEquals(_run, run))
@@ -68,19 +65,17 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         }
     }
 
-    /// <summary>
-    /// Returns the current state, on the host, of the files, directories and systemd units that the given steps would change.
-    /// </summary>
+    /// <summary>Reads the state of the paths and systemd units that the steps would change.</summary>
     public async Task<HostState> ObserveAsync(IReadOnlyList<HostStep> steps, CancellationToken cancellationToken)
         => (await QueryAsync([new HostQuery("") { Steps = steps }], cancellationToken)).State;
 
     public async Task<T> QueryAsync<T>(HostQuery<T> query, CancellationToken cancellationToken)
         => (await QueryAsync([query], cancellationToken)).Of(query);
 
-    /// <summary>Runs several queries on the host in one SSH round trip.</summary>
-    /// <param name="mayFail">Whether the remaining queries still run after one query has failed.</param>
-    /// <param name="known">An earlier response from the host that is still valid. A query is not run again if this response already
-    /// contains its result. If the response contains all the results, the host is not contacted.</param>
+    /// <summary>Runs the queries in one round trip.</summary>
+    /// <param name="mayFail">Whether the other queries still run after one has failed.</param>
+    /// <param name="known">An earlier answer that is still valid. Only the results that it lacks are read; if it has all, the host is not
+    /// contacted.</param>
     /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
@@ -108,12 +103,10 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Applies the given file and directory changes to the host. Changes to systemd units are skipped. Files are uploaded to a temporary
-    /// directory and then renamed, so a failure never leaves a partial file at its final path. The temporary directory is removed even
-    /// after a failure. If the connection drops, the method makes a few attempts to reconnect and remove that directory.
+    /// Applies file and directory changes, and skips systemd units. Files are uploaded to a temporary directory and then renamed, so a
+    /// failure leaves no partial file. That directory is removed even after a failure, with a few attempts to reconnect.
     /// </summary>
-    /// <param name="cancellationToken">Cancels the upload. Once the upload is complete, the files are renamed even if cancellation is
-    /// requested.</param>
+    /// <param name="cancellationToken">Cancels only the upload. After a complete upload, the files are always renamed.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
@@ -140,13 +133,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Releases this session's lock on the host. Does nothing if the session holds no lock or the host is unreachable.</summary>
+    /// <summary>Does nothing if the session holds no lock or the host is unreachable.</summary>
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// Warns that an earlier EtcdHa command was interrupted on this host, and removes that command's temporary files. Does nothing if the
-    /// latest inspection of the host found no interrupted command. Call this method if the current command has nothing to change on the
-    /// host. A command that changes the host does this cleanup automatically.
+    /// If the latest inspection found an interrupted command, warns about it and removes its temporary files. Needed only by a command that
+    /// has nothing to change on the host, because a change does this cleanup itself.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 }
@@ -162,9 +154,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <summary>
     /// Runs a script on the host as root. The script must not change any of the member's files. The caller must check the exit code.
     /// </summary>
-    /// <param name="what">A description of the script for error messages. It is inserted after the words "failed to".</param>
-    /// <param name="timeout">The timeout for the script. A timeout in the host's SSH settings overrides this value.</param>
-    /// <param name="repeatable">Whether the script is safe to run twice. If so, the script is retried after a dropped connection.</param>
+    /// <param name="what">Completes the words "failed to" in an error message.</param>
+    /// <param name="timeout">A timeout in the host's SSH settings overrides it.</param>
+    /// <param name="repeatable">Whether the script is safe to run again after a dropped connection.</param>
     public Task<RemoteOutput> RunAsync(
         string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false)
     {
@@ -212,9 +204,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Cache the output of each query script, so that later queries can reuse it. Cache nothing if any output might be incomplete. An
-        // output might be incomplete if the scripts were allowed to fail (mayFail), or if the number of outputs from the host differs from
-        // the number of scripts.
+        // Later queries reuse the parts, so keep none if any might be incomplete: a script may have failed, or the counts differ.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

@@ -1,12 +1,9 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>
-/// Runs a task for one host and passes any error to a callback instead of throwing it. A failure on one host therefore does not stop the
-/// tasks for other hosts.
-/// </summary>
+/// <summary>Passes the error of one host's work to a callback, so that the work on the other hosts continues.</summary>
 internal static class HostWork
 {
-    /// <summary>Runs <paramref name="work"/> for one member. On an error, calls <paramref name="failed"/> and returns false.</summary>
+    /// <summary>Returns false after an error.</summary>
     public static async Task<bool> TryAsync(
         EtcdMember member, Action<EtcdMember, Exception> failed, Func<EtcdMember, CancellationToken, Task> work,
         CancellationToken cancellationToken)

@@ -1,8 +1,7 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Safety checks that keep a cmdlet from working on a host that belongs to another etcd cluster. The checks run before the cmdlet works on
-/// a host over SSH. They run again after the cmdlet has locked the hosts.
+/// Keeps a command from working on a host of another cluster. The checks run before a host is used, and again when the hosts are locked.
 /// </summary>
 internal interface IHostGuard
 {

@@ -23,10 +23,7 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
         return new MemberFacts(target, answer, answer.Of(etcd), answer.Of(text));
     }
 
-    /// <summary>
-    /// Returns a query that reads the given text files from a host. The query's result maps each path to the file's content. Missing files,
-    /// symbolic links and files over 64 KiB are omitted.
-    /// </summary>
+    /// <summary>Maps each path to its file's content. Missing or empty files, symbolic links and files over 64 KiB are omitted.</summary>
     public static HostQuery<IReadOnlyDictionary<string, string>> TextsOf(IReadOnlyList<string> paths)
     {
         FileRead[] files = [.. paths.Distinct().Select(path => new FileRead(FileReadKind.Text, path))];

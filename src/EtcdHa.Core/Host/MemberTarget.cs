@@ -4,15 +4,12 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>
-/// Everything that is needed to determine the desired state of one member's host: the topology, the member, the host name, the staging
-/// folder and the installation options.
-/// </summary>
+/// <summary>Everything that determines the desired state of one member's host.</summary>
 /// <param name="Topology">The topology, with the initial cluster token from the staging folder.</param>
 /// <param name="StagingPath">The absolute path of the staging folder, which does not have to exist.</param>
 internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string HostName, string StagingPath)
 {
-    /// <summary>The installation options that the operator passed as cmdlet parameters. They are not part of the topology.</summary>
+    /// <summary>The options from the cmdlet's parameters, which are not part of the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
     /// <summary>
@@ -29,7 +26,6 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>The manifest that the host should have.</summary>
     public string Manifest => GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
 
-    /// <summary>The rule for the owners and modes of the member's files.</summary>
     public AccessPolicy Access
         => Kept is null ? new(EtcdManifest.UserOf(Topology, Member)) : new(EtcdPod.Parse(Kept.Text)!.User, KeepsExisting: true);
 

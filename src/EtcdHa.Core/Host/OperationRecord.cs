@@ -20,10 +20,8 @@ internal enum OperationKind
 /// An unfinished operation, as each host records it, so that every workstation can detect an interruption. The file holds the operation's
 /// parameters as JSON. <see cref="ToString"/> builds the command that started it. Restores use <see cref="RestoreRecord"/> instead.
 /// </summary>
-/// <remarks>
-/// A marker file can be out of date, because it stays on a host that is unreachable when the operation finishes. EtcdHa therefore trusts a
-/// marker file only if the cluster's state also shows that the operation is unfinished.
-/// </remarks>
+/// <remarks>A record stays on a host that is unreachable when the operation finishes. It therefore counts only if the cluster's state also
+/// shows that the operation is unfinished.</remarks>
 internal partial record OperationRecord([property: JsonIgnore] OperationKind Kind)
 {
     public const string Folder = "/var/lib/etcdha/unfinished";

@@ -1,11 +1,9 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A polling loop with a timeout that starts when the object is created. The awaited condition is always checked at least once, and the
-/// timeout never interrupts a check.
+/// A polling loop whose timeout starts when it is created. It always checks at least once, and the timeout never interrupts a check.
 /// </summary>
-/// <param name="timeout">How long to keep polling. Zero checks only once. <see cref="TimeSpan.MaxValue"/> polls until cancellation.</param>
-/// <param name="interval">The pause between two checks.</param>
+/// <param name="timeout">Zero checks only once. <see cref="TimeSpan.MaxValue"/> polls until cancellation.</param>
 internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interval)
 {
     private readonly long _start = clock.GetTimestamp();
@@ -15,9 +13,8 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
     public bool IsExpired => Elapsed >= timeout;
 
     /// <summary>
-    /// Calls <paramref name="observe"/> repeatedly until its result satisfies <paramref name="isReached"/> or the timeout expires.
+    /// Returns the last result of <paramref name="observe"/>. A timeout does not throw, so the caller must check the result.
     /// </summary>
-    /// <returns>The last result of <paramref name="observe"/>. A timeout does not throw, so the caller must check this result.</returns>
     public async Task<T> UntilAsync<T>(Func<Task<T>> observe, Func<T, bool> isReached, CancellationToken cancellationToken)
     {
         T state;
@@ -44,8 +41,5 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
     /// <summary>Waits for one polling interval without checking the timeout. The caller must check <see cref="IsExpired"/>.</summary>
     public Task PauseAsync(CancellationToken cancellationToken) => PauseAsync(interval, cancellationToken);
 
-    /// <summary>
-    /// Waits for the time in <paramref name="pause"/>. Use this overload to wait longer or shorter than one polling interval.
-    /// </summary>
     public Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) => Task.Delay(pause, clock, cancellationToken);
 }

@@ -12,8 +12,7 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // A shell function that prints the start time of each process of a program, rounded up to a whole second. Processes outside the host's
-    // network namespace are skipped, because they belong to unrelated pods.
+    // Start times are rounded up to a whole second. Processes outside the host's network namespace belong to unrelated pods.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)
@@ -29,13 +28,10 @@ internal static class ProcessStart
 
         """;
 
-    /// <summary>Returns a query for whether a program is running.</summary>
     public static HostQuery<bool> IsRunning(string program)
         => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
 
-    /// <summary>
-    /// Returns a query that checks whether the given program has been running since before the given file was last modified.
-    /// </summary>
+    /// <summary>Whether the program has been running since before the file was last modified.</summary>
     public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
         $"{Function}started {program}",
         answer => answer.Values("started").Any(s => long.Parse(s, CultureInfo.InvariantCulture) < answer.State.Paths[path].ModifiedAt))

@@ -7,7 +7,6 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Loads the TLS credentials that an etcd client needs.</summary>
 internal static class ClientCertificateFiles
 {
-    /// <summary>Reads the CA certificate, the client certificate and the client's private key for connecting to etcd.</summary>
     /// <exception cref="EtcdCertificateException">A file does not exist (<c>ClientCertificateMissing</c>), cannot be read
     /// (<c>ClientCertificateUnreadable</c>), or has unusable content.</exception>
     public static EtcdClientCredentials Read(string caPath, string certificatePath, string keyPath)
@@ -30,15 +29,10 @@ internal static class ClientCertificateFiles
     }
 
     /// <summary>
-    /// Reads the CA certificate, client certificate and private key for connecting to etcd. The caller chooses between the member's
-    /// healthcheck-client certificate and the API server's client certificate. If the healthcheck-client private key is missing from the
-    /// staging folder but the CA key is available, this method issues a temporary client certificate instead. No temporary certificate is
-    /// issued in place of the API server's client certificate, because the caller wants to test that exact certificate.
+    /// Reads a member's healthcheck-client or apiserver-etcd-client credentials. A null path means the file in the staging folder. If the
+    /// healthcheck-client key is missing but the CA key is staged, a temporary certificate is issued. That is never done for the API
+    /// server's certificate, because the caller wants to test exactly that one.
     /// </summary>
-    /// <param name="caPath">The path of the CA certificate; null to use the CA certificate in the staging folder.</param>
-    /// <param name="certificatePath">The path of the client certificate; null to use the member's certificate in the staging
-    /// folder.</param>
-    /// <param name="keyPath">The path of the client's private key; null to use the member's key in the staging folder.</param>
     /// <exception cref="EtcdCertificateException">See <see cref="Read(string, string, string)"/>.</exception>
     public static EtcdClientCredentials Read(
         string stagingPath, EtcdTopology topology, EtcdMember member, EtcdClientIdentity client,
@@ -60,10 +54,7 @@ internal static class ClientCertificateFiles
             staging.Ca, staging.Files.ReadText(staging.CaCertificatePath) ?? "",
             KubeadmCertificates.LeafOf(topology, member, name));
 
-    /// <summary>
-    /// Issues a temporary etcd client certificate that is signed by the given CA and has the certificate settings in
-    /// <paramref name="profile"/>. Returns null if the CA's private key is missing.
-    /// </summary>
+    /// <summary>Issues a temporary client certificate in memory. Returns null if the CA key is missing.</summary>
     /// <param name="trustPem">The CA certificates that the client trusts.</param>
     public static EtcdClientCredentials? CreateTemporary(StagedCa ca, string trustPem, CertificateProfile profile)
     {

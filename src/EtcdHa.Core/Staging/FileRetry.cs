@@ -12,10 +12,7 @@ internal static class FileRetry
     /// <summary>Renames a file. The file keeps its own permissions.</summary>
     public static void Move(string source, string target, bool overwrite = false) => Run(() => File.Move(source, target, overwrite));
 
-    /// <summary>
-    /// Renames the source file to the target path, replacing any existing target file. On Windows, the renamed file may get the permissions
-    /// of the file that it replaced, so do not use this method for secrets.
-    /// </summary>
+    /// <summary>On Windows, the file may get the permissions of the file that it replaces, so do not use this for secrets.</summary>
     public static void Replace(string source, string target) => Run(() =>
     {
         try
@@ -24,9 +21,8 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // Windows refused to rename over the target file, so fall back to File.Replace. File.Replace works even while a reader has the
-            // target open with FileShare.Delete. Give it a backup file name, because a failed File.Replace without a backup could lose the
-            // target file's old content.
+            // File.Replace works even while a reader has the target open with FileShare.Delete. Without a backup name, a failure could lose
+            // the old content.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);
@@ -48,7 +44,7 @@ internal static class FileRetry
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore the error: a leftover temporary file must not make the operation fail.
+            // A leftover temporary file is harmless.
         }
     }
 
@@ -76,9 +72,8 @@ internal static class FileRetry
     }
 
     /// <summary>
-    /// Checks whether an exception on Windows indicates that another process has the file open. Windows reports this as
-    /// ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION or ERROR_DIR_NOT_EMPTY. The ReplaceFile API also uses the error
-    /// codes 1175 to 1177.
+    /// The codes are ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION, ERROR_DIR_NOT_EMPTY, and 1175 to 1177 from
+    /// ReplaceFile.
     /// </summary>
     internal static bool IsInUseOnWindows(Exception e)
         => e is UnauthorizedAccessException || (e is IOException && (e.HResult & 0xFFFF) is 5 or 32 or 33 or 145 or 1175 or 1176 or 1177);

@@ -13,10 +13,7 @@ internal static class FolderOwner
     private const int NoFollow = 0x100; // AT_SYMLINK_NOFOLLOW
     private const uint UserAndGroup = 0x18; // STATX_UID | STATX_GID
 
-    /// <summary>
-    /// Returns the IDs of the user and group that own a folder. Returns null if the statx system call fails or the C library is too old to
-    /// provide it.
-    /// </summary>
+    /// <summary>Returns null if statx fails, or if the C library is too old to provide it.</summary>
     public static (uint User, uint Group)? Of(string folder)
     {
         byte[] answer = new byte[256];

@@ -4,18 +4,15 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Creates hard links. On Unix, EtcdHa uses a hard link to give a temporary file its final name, because creating a link fails if the name
-/// is taken. <c>File.Move</c> is not safe for this purpose: it checks the name and renames the file in two separate steps, so concurrent
-/// cmdlets could overwrite each other's file.
+/// Gives a temporary file its final name on Unix, because creating a link fails if the name is taken. <c>File.Move</c> checks and renames
+/// in two steps, so concurrent cmdlets could overwrite each other's file.
 /// </summary>
 internal static class HardLink
 {
     private const int Exists = 17; // EEXIST, on Linux and macOS
 
-    /// <summary>Creates a hard link to an existing file.</summary>
-    /// <returns>True if the link was created. False on Windows, and on a file system that does not support hard links. On Windows, the
-    /// caller can safely rename the file instead, because a rename there never overwrites a file.</returns>
-    /// <exception cref="IOException">A file already exists at the path <paramref name="name"/>.</exception>
+    /// <returns>False on a file system without hard links, and on Windows, where a rename is safe because it never overwrites.</returns>
+    /// <exception cref="IOException"><paramref name="name"/> already exists.</exception>
     public static bool TryCreate(string existing, string name)
     {
         if (OperatingSystem.IsWindows())

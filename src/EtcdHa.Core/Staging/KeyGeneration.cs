@@ -1,12 +1,9 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>
-/// Helper methods that wait for private keys to be generated on the thread pool. If the wait fails or is cancelled, the generated keys are
-/// disposed of.
-/// </summary>
+/// <summary>Waits for private keys that are generated on the thread pool, and disposes of them if the wait fails or is canceled.</summary>
 internal static class KeyGeneration
 {
-    // Waits for all key generation tasks. If any task fails, disposes of the private keys that the other tasks generated.
+    // If any task fails, the keys of the others are disposed of.
     public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> making)
         where T : IDisposable
     {
@@ -26,8 +23,7 @@ internal static class KeyGeneration
         }
     }
 
-    // Waits for a task that generates private keys. The task itself cannot be interrupted. If the wait is cancelled, the method stops
-    // waiting at once, and the keys are disposed of when the task finishes.
+    // Key generation cannot be interrupted. After a cancellation, the keys are disposed of when the task finishes.
     public static async Task<T[]> OrDispose<T>(this Task<T[]> making, CancellationToken cancellationToken)
         where T : IDisposable
     {

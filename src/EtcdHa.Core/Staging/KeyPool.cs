@@ -4,9 +4,8 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// A pool of private keys that are generated in the background, because generating an RSA key takes seconds. The pool fills while a command
-/// waits for the hosts or for user input. Each key is kept in memory and handed out only once. Disposing of the pool also disposes of the
-/// unused keys.
+/// Generates private keys in the background while a command waits, because an RSA key takes seconds. Each key is kept in memory and handed
+/// out once. Disposing of the pool disposes of the unused keys.
 /// </summary>
 internal sealed class KeyPool : IDisposable
 {
@@ -20,18 +19,14 @@ internal sealed class KeyPool : IDisposable
         _algorithm = algorithm;
         _keys = new(Enumerable.Range(0, count).Select(_ => new Lazy<PrivateKey>(() => PrivateKey.Generate(algorithm))));
 
-        // Generate the private keys one after another on a dedicated thread, so that key generation does not occupy the thread pool that
-        // the SSH connections need.
+        // Use a dedicated thread, because the SSH connections need the thread pool.
         Lazy<PrivateKey>[] all = [.. _keys];
         _making = Task.Factory.StartNew(
             () => Array.ForEach(all, key => _ = _isClosed ? null : key.Value),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>
-    /// Takes a private key from the pool, or generates a key if the pool has none for the given algorithm. The caller must dispose of the
-    /// key.
-    /// </summary>
+    /// <summary>Generates a key if the pool has none for the algorithm. The caller must dispose of the key.</summary>
     public PrivateKey Take(EtcdKeyAlgorithm algorithm)
         => algorithm == _algorithm && _keys.TryDequeue(out Lazy<PrivateKey>? key) ? key.Value : PrivateKey.Generate(algorithm);
 

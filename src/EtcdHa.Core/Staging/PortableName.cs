@@ -6,9 +6,8 @@ namespace EtcdHa.Core.Staging;
 internal static partial class PortableName
 {
     /// <summary>
-    /// Puts an underscore before a file or folder name if Windows reserves that name for a device. Examples are <c>aux</c> and
-    /// <c>con.example.com</c>. The underscore is added on every operating system, so that a folder created on Linux or macOS can be copied
-    /// to Windows.
+    /// Puts an underscore before a name that Windows reserves for a device, such as <c>aux</c> or <c>con.example.com</c>. This happens on
+    /// every operating system, so that the folder can be copied to Windows.
     /// </summary>
     public static string Of(string name) => Device().IsMatch(name) ? "_" + name : name;
 

@@ -7,15 +7,12 @@ namespace EtcdHa.Core.Staging;
 /// cluster.</summary>
 internal sealed partial class SafetySnapshots(StagingFolder folder)
 {
-    /// <summary>
-    /// EtcdHa saves an etcd snapshot in the staging folder before a risky change. This is how many of those snapshots are kept. If only one
-    /// were kept, retrying a failed upgrade would delete the snapshot from before the first attempt.
-    /// </summary>
+    /// <summary>If only one snapshot were kept, retrying a failed upgrade would delete the one from before the first attempt.</summary>
     public const int Kept = 3;
 
     private const string AfterLoss = "-after-data-loss.db";
 
-    /// <summary>Returns the paths of the fully downloaded etcd snapshots in the staging folder, newest first.</summary>
+    /// <summary>Returns the paths of the fully downloaded snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
     /// <summary>Returns the snapshots that are not marked with <see cref="MarkAfterLoss"/>, newest first.</summary>
@@ -29,10 +26,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return marked;
     }
 
-    /// <summary>
-    /// Returns the path in the staging folder at which to save a new etcd snapshot. Also writes a .gitignore file, so that git ignores the
-    /// staging folder.
-    /// </summary>
+    /// <summary>Returns the path for a new snapshot, and writes the staging folder's .gitignore.</summary>
     public string Prepare(DateTimeOffset now)
     {
         folder.Files.WriteGitIgnore();
@@ -50,7 +44,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
             .Skip(Kept - 1).SelectMany(folder.Files.Delete),
     ];
 
-    /// <summary>Deletes all etcd snapshots from the staging folder, including partly downloaded ones.</summary>
+    /// <summary>Deletes all snapshots, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
 

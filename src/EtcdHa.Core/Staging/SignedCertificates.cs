@@ -13,9 +13,8 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>
-    /// Imports externally signed certificates from a PEM file into the staging folder. Each certificate is matched to the certificate
-    /// signing request that has the same public key. CA certificates in the file are skipped. The whole file is checked before anything is
-    /// written.
+    /// Stages each certificate for the request that has the same public key. CA certificates are skipped. The whole file is checked before
+    /// anything is written.
     /// </summary>
     /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
     /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>

@@ -22,12 +22,10 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
     /// <summary>
-    /// Returns the CA in the staging folder. If the folder has no CA, this method creates one. An existing CA is accepted even if its key
-    /// algorithm differs from the algorithm in the topology, because a CA can sign keys of any supported algorithm. Once cancellation is
-    /// requested, this method writes no more files.
+    /// Creates the CA if there is none. An existing CA may have another key algorithm than the topology, because it can sign keys of any
+    /// algorithm. No file is written after a cancellation.
     /// </summary>
-    /// <param name="rules">The rules for creating the CA. kubeadm's rules depend on the Kubernetes version. Pass null to use the rules for
-    /// the topology's Kubernetes version.</param>
+    /// <param name="rules">kubeadm's rules for creating the CA; null for those of the topology's Kubernetes version.</param>
     public async Task<EtcdCertificateAuthority> EnsureAsync(
         EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, KubeadmCertificateRules? rules = null)
     {
@@ -54,23 +52,14 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <exception cref="EtcdCertificateException">The staging folder has no CA (<c>CaNotFound</c>), or the CA is invalid.</exception>
     public EtcdCertificateAuthority Read(DateTimeOffset now) => Describe(ReadPair(now), EtcdChange.Unchanged);
 
-    /// <summary>
-    /// Returns the CA in the staging folder. Returns null if the folder has no CA and no member certificates. Throws if the folder has
-    /// member certificates but no CA.
-    /// </summary>
+    /// <summary>Returns null if the folder has no certificates. Throws if it has member certificates but no CA.</summary>
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
-    /// <summary>
-    /// Imports an existing CA into the staging folder. All certificates in the certificate file are copied, and any other content of that
-    /// file is ignored. The CA's private key is written in the format that kubeadm uses.
-    /// </summary>
-    /// <param name="certificatePath">The path of the CA certificate file, in PEM format. If the file has several certificates, all of them
-    /// are trusted. The certificate that matches the private key becomes the CA. If no key is given, the first certificate becomes the
-    /// CA.</param>
-    /// <param name="keyPath">The path of the CA's unencrypted RSA or ECDSA key, in PEM format. Pass null to keep the key out of the staging
-    /// folder.</param>
-    /// <param name="force">Whether to replace a different CA that is already in the staging folder. The replaced CA's key is deleted if
-    /// <paramref name="keyPath"/> is null.</param>
+    /// <summary>Imports an existing CA. Only the certificates in the file are copied, and the key is written in kubeadm's format.</summary>
+    /// <param name="certificatePath">A PEM file. All its certificates are trusted. The CA is the one that matches the key, or the first one
+    /// if no key is given.</param>
+    /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
+    /// <param name="force">Whether to replace a different CA. Its key is deleted if <paramref name="keyPath"/> is null.</param>
     /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
     /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
@@ -143,7 +132,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return new Pair(certificate, key is not null);
     }
 
-    // Replaces the CA key in the staging folder, or deletes it if the new key is null. Returns whether anything changed.
+    // A null key deletes the file. Returns whether anything changed.
     private bool ReplaceKey(PrivateKey? key)
     {
         if (key is null)
@@ -166,8 +155,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         try
         {
-            // Handle a byte order mark and UTF-16, which would both keep the PEM text from being parsed. Some editors add a byte order
-            // mark, and the > operator of Windows PowerShell writes UTF-16.
+            // Some editors add a byte order mark, and the > operator of Windows PowerShell writes UTF-16. Both break the PEM parser.
             byte[] bytes = File.ReadAllBytes(path);
             if (bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble))
             {
@@ -203,9 +191,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     private static void RequirePem(string path, byte[] bytes)
     {
-        // Detect CA certificate files in DER or PKCS#7 format, which the user must convert to PEM before importing them. A DER file always
-        // starts with the byte 0x30. PKCS#7 needs its own check, because Windows can export a PKCS#7 bundle as text with the PEM label of
-        // an ordinary certificate.
+        // A DER file always starts with the byte 0x30. PKCS#7 needs its own check, because Windows can export it as text with the PEM label
+        // of an ordinary certificate.
         X509ContentType type = TypeOf(bytes);
         bool isBinary = bytes is [0x30, ..];
         if (!isBinary && type != X509ContentType.Pkcs7)

@@ -15,18 +15,14 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public IReadOnlyDictionary<string, CertificateDocument> Renewed { get; init; } = new Dictionary<string, CertificateDocument>();
 
     /// <summary>
-    /// Issues the member's missing certificates in the staging folder, and copies the CA certificate next to them. The existing files are
-    /// validated first. No file is written if the validation fails or the call has been canceled. Keys are generated in parallel on the
-    /// thread pool, never on the caller's thread. This method can be called for several members concurrently.
+    /// Issues the missing certificates, and copies the CA certificate next to them. No file is written if the existing files are invalid or
+    /// the call is canceled. Keys are generated in parallel on the thread pool. Calls for several members may run concurrently.
     /// </summary>
-    /// <remarks>
-    /// Each private key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
-    /// certificate for the existing key, whereas kubeadm would stop with an error. An existing key is replaced only if
-    /// <paramref name="replacement"/> asks for its replacement. If the cmdlet is interrupted while it replaces a key, the old certificate
-    /// does not match the new key. The next call then reports the mismatch, and the user must request the replacement again.
-    /// </remarks>
-    /// <returns>The member's certificate set. Its status is Created if none of the member's four certificates existed, Unchanged if all
-    /// four were valid, and Updated in all other cases. Each certificate also has its own status.</returns>
+    /// <remarks>Each key is written before its certificate. After an interruption, the next call issues the certificate for that key,
+    /// whereas kubeadm would fail. An existing key is replaced only if <paramref name="replacement"/> says so. An interrupted replacement
+    /// leaves a mismatch, which the next call reports; the operator must then request the replacement again.</remarks>
+    /// <returns>The status is Created if none of the four certificates existed, Unchanged if all were valid, and otherwise
+    /// Updated.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing certificate files are invalid or do not match the
     /// topology. Unlike kubeadm, this method also detects a missing key, a mismatched key, and wrong SANs. <c>CaKeyMissing</c>: a
     /// certificate must be issued, but the CA key is not in the staging folder. <c>CaNotFound</c>: the staging folder has no CA. This
@@ -45,9 +41,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the member's certificates that are missing from the staging folder, without writing anything. The existing certificates are
-    /// validated as in <see cref="EnsureAsync"/>, with one exception. A private key that is missing from the staging folder is not an
-    /// error, because the member's host still has that key.
+    /// Lists the missing certificates, and writes nothing. The others are validated as in <see cref="EnsureAsync"/>, except that a removed
+    /// key is no error, because the host still has it.
     /// </summary>
     /// <returns>The names of the missing certificates, such as <c>etcd/server</c>, in the order in which kubeadm creates them. If the
     /// member's copy of the CA certificate is missing, the list starts with <see cref="KubeadmCertificates.CaName"/>.</returns>
@@ -68,10 +63,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             : [KubeadmCertificates.CaName, .. missing];
     }
 
-    /// <summary>
-    /// Throws if the CA in the staging folder cannot issue replacements for the member's invalid or missing certificates. This method
-    /// writes no files.
-    /// </summary>
+    /// <summary>Throws if the staged CA cannot issue the invalid or missing certificates. Writes nothing.</summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
@@ -90,16 +82,11 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    /// <summary>Whether all four leaf certificates of the member exist in the staging folder and are valid.</summary>
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
 
-    /// <summary>
-    /// Returns the member's four certificates from the staging folder. Returns null if a certificate is missing, and throws if a
-    /// certificate is invalid.
-    /// </summary>
-    /// <param name="imported">The member's certificates that the cmdlet has just imported. They are returned with the status of the import,
-    /// such as Created. The member's remaining certificates are returned with the status Unchanged.</param>
+    /// <summary>Returns null if a certificate is missing, and throws if one is invalid.</summary>
+    /// <param name="imported">The certificates that were just imported. They keep their status, and the others are Unchanged.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>, or the CA is missing or invalid.</exception>
     public EtcdCertificateSet? Find(IEnumerable<EtcdCertificate> imported)
     {
@@ -287,10 +274,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
-        /// <summary>
-        /// Whether the staging folder has a usable private key but no certificate for that key. This happens if a cmdlet is interrupted
-        /// after it has written the key.
-        /// </summary>
+        /// <summary>A cmdlet that is interrupted after writing the key leaves a key without a certificate.</summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;
     }
 }

@@ -9,9 +9,6 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Reads one member's certificates, private keys and kubeadm configuration from the staging folder.</summary>
 internal static class StagedMember
 {
-    /// <summary>
-    /// Reads from the staging folder the certificates, private keys and kubeadm configuration that a member's host needs.
-    /// </summary>
     /// <param name="includeCaKey">Whether to include <c>etcd/ca.key</c>. Ignored if the cluster uses an external CA.</param>
     /// <param name="isPlanned">Whether to read only the files that <see cref="PlannedFiles"/> lists. That list omits private keys that were
     /// removed from the staging folder.</param>
@@ -29,8 +26,7 @@ internal static class StagedMember
     }
 
     /// <summary>
-    /// Lists the certificate and key files that a plan copies to a member's host. If the member's private keys were removed from the
-    /// staging folder, they are not listed, and the host keeps the keys that it already has.
+    /// Lists the certificate and key files that a plan copies to the host. Removed keys are left out, and the host keeps its own.
     /// </summary>
     public static IEnumerable<string> PlannedFiles(StagingFolder folder, EtcdMember member, bool includeCaKey)
     {
@@ -40,9 +36,8 @@ internal static class StagedMember
     }
 
     /// <summary>
-    /// Reads the API server's etcd client files (CA certificate, client certificate and private key) from the staging folder, and validates
-    /// them. The CA certificate must be valid as a CA. The client certificate must be valid, be signed by that CA, allow client
-    /// authentication, and match the private key.
+    /// Reads the API server's CA certificate, client certificate and key. The client certificate must be valid, be signed by that valid CA,
+    /// allow client authentication, and match the key.
     /// </summary>
     /// <param name="keyFromHost">The private key in PEM format, if it exists only on the member's host.</param>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the private keys were
@@ -83,9 +78,6 @@ internal static class StagedMember
             };
     }
 
-    /// <summary>
-    /// Reads the given certificate and key files of a member from the staging folder, so that they can be copied to the member's host.
-    /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file is not in the staging folder.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
@@ -99,10 +91,7 @@ internal static class StagedMember
         })];
     }
 
-    /// <summary>
-    /// Whether the CA's private key is copied to a member's host. The key is copied if the topology's CaKeyHost names that member and the
-    /// CA is not an external CA.
-    /// </summary>
+    /// <summary>Whether the member's host gets the CA key: CaKeyHost names the member, and the CA is not external.</summary>
     public static bool GetsCaKey(string stagingPath, EtcdTopology topology, EtcdMember member)
         => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalCa(member);
 
@@ -111,12 +100,8 @@ internal static class StagedMember
         ? Expect(stagingPath, member, includesCaKey: true) with { IsCaKeyOptional = true }
         : Expect(stagingPath, member, topology.HoldsCaKey(member));
 
-    /// <summary>
-    /// Returns the files that a member's host should have, based on the member's files in the staging folder. A file that was removed from
-    /// the staging folder is omitted.
-    /// </summary>
-    /// <param name="includesCaKey">Whether the host should have <c>ca.key</c>. Ignored if the cluster uses an external CA, because the
-    /// private key of an external CA is never on a host.</param>
+    /// <summary>Returns the files that a member's host should have, without those that were removed from the staging folder.</summary>
+    /// <param name="includesCaKey">Ignored for an external CA, whose key is never on a host.</param>
     public static ExpectedFiles Expect(string stagingPath, EtcdMember member, bool includesCaKey)
     {
         var folder = new StagingFolder(stagingPath);
@@ -145,7 +130,7 @@ internal static class StagedMember
         };
     }
 
-    /// <summary>Reads a certificate file in the staging folder. Returns null if the file does not exist.</summary>
+    /// <summary>Returns null if the file does not exist.</summary>
     public static PlacedCertificate? ReadCertificate(StagingFolder folder, string path)
         => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
 

@@ -9,25 +9,18 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     private readonly StagingFiles _files = folder.Files;
 
     /// <summary>
-    /// Writes a certificate signing request (CSR) for each of a member's four leaf certificates, and generates any missing private keys.
-    /// The CA need not exist yet. Existing keys and CSRs are validated first. No file is written if the validation fails or the call has
-    /// been canceled. Keys are generated in parallel on the thread pool. This method can be called for several members concurrently.
+    /// Writes a CSR for each of the four leaf certificates, and generates missing keys in parallel on the thread pool. The CA need not
+    /// exist yet. No file is written if the existing files are invalid or the call is canceled. Calls for several members may run
+    /// concurrently.
     /// </summary>
-    /// <remarks>
-    /// A valid private key may exist without a CSR, for example after an interrupted cmdlet or during a certificate renewal. That key is
-    /// kept and gets a new CSR. If this method replaces a key, it also deletes the certificate that was issued for the old key.
-    /// </remarks>
-    /// <returns>One CSR per leaf certificate. The status is Created for a new CSR, Updated for a replaced CSR, and Unchanged for a kept
-    /// CSR.</returns>
+    /// <remarks>A valid key without a CSR, as after an interruption or during a renewal, is kept. Replacing a key deletes its
+    /// certificate.</remarks>
     /// <exception cref="EtcdCertificateException"><c>CertificateRequestsInvalid</c>: existing files do not match the topology.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
-    /// <summary>
-    /// Creates a new private key and a new certificate signing request for each named certificate, and deletes the existing certificate.
-    /// This happens even if the existing files are valid.
-    /// </summary>
+    /// <summary>Creates a new key and CSR for each named certificate, and deletes the existing certificate, even if it is valid.</summary>
     /// <param name="names">The names that kubeadm uses for the certificates, such as <c>etcd/peer</c>.</param>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
@@ -81,8 +74,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // If the private key file already contains the same key, it is safe to overwrite the file. The write then only converts the key to
-        // kubeadm's file format.
+        // Overwriting the same key is safe. It only converts the file to kubeadm's format.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);
@@ -132,7 +124,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     {
         public bool IsValid => HasKey && HasRequest && Findings.Count == 0;
 
-        /// <summary>Whether the existing private key is valid and can be reused for a new certificate signing request.</summary>
+        /// <summary>Whether the existing key can be reused for a new CSR.</summary>
         public bool KeepsKey => HasKey && Findings.Count == 0;
     }
 }

@@ -13,9 +13,7 @@ namespace EtcdHa.Core.Staging;
 /// <param name="isRollback">Whether the rotation goes back from the new CA to the old CA.</param>
 internal sealed class StagedRotation(StagingFolder folder, bool isRollback = false)
 {
-    /// <summary>
-    /// The extension of the marker file which records that a CA rotation has started to remove the old CA from the hosts.
-    /// </summary>
+    /// <summary>The extension of the marker file for <c>WasOldDropped</c>.</summary>
     public const string Dropped = ".dropped";
 
     private const string Old = "etcd/old-ca";
@@ -24,27 +22,24 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private readonly StagingFiles _files = folder.Files;
     private readonly (string Coming, string Leaving) _names = isRollback ? (Old, New) : (New, Old);
 
-    /// <summary>The names, without extensions, of the files in which a CA rotation stores the old CA and the new CA.</summary>
+    /// <summary>The file names of the old and the new CA, without extensions.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
-    /// <summary>The CA that remains after the CA rotation: the new CA, or the old CA in a rollback.</summary>
+    /// <summary>The CA that remains: the new CA, or the old CA in a rollback.</summary>
     public StagedCa Target => new(folder, _names.Coming);
 
-    /// <summary>The CA that a CA rotation removes from the cluster: the old CA, or the new CA in a rollback.</summary>
+    /// <summary>The CA that is removed: the old CA, or the new CA in a rollback.</summary>
     public StagedCa Outgoing => new(folder, _names.Leaving);
 
     public string TargetPem => Certificate(_names.Coming);
     public string OutgoingPem => Certificate(_names.Leaving);
 
-    /// <summary>
-    /// The most recently started phase of the CA rotation, whether or not it completed; null if no rotation is in progress.
-    /// </summary>
+    /// <summary>The phase that started last, even if it did not complete; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? CurrentPhase
     {
         get
         {
-            // A CA rotation is in progress only while new-ca.crt exists. When a rotation starts, new-ca.crt is the last file to be written.
-            // When a rotation ends, it is the first file to be deleted.
+            // A rotation is in progress while new-ca.crt exists. That file is written last at the start, and deleted first at the end.
             if (Certificate(New).Length == 0)
             {
                 return null;
@@ -68,22 +63,16 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
-    /// <summary>
-    /// Whether the staging folder has the private key of the old CA, which the CA rotation replaces. False if the key is stored elsewhere
-    /// or lost.
-    /// </summary>
+    /// <summary>False if the old CA's key is stored elsewhere or lost.</summary>
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. A rollback
-    /// adds the old CA back to the CA files, but an etcd or API server that is still running might continue to trust only the new CA.
+    /// Whether the removal of the old CA from the hosts has ever started. This stays true during a rollback, because a running etcd or API
+    /// server might still trust only the new CA.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
-    /// <summary>
-    /// Throws if the staging folder lacks the private key of the new CA (the old CA in a rollback). The CA rotation needs that key to sign
-    /// the members' certificates.
-    /// </summary>
+    /// <summary>Throws unless the staging folder has the key of the CA that remains, which signs the members' certificates.</summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
@@ -96,10 +85,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>
-    /// Starts a CA rotation in the staging folder: creates the new CA and saves a copy of the current CA. The current CA may have expired.
-    /// This method does not add the new CA to the list of trusted CAs.
-    /// </summary>
+    /// <summary>Creates the new CA and saves a copy of the current one, which may have expired. The new CA is not trusted yet.</summary>
     /// <exception cref="EtcdCertificateException">The staging folder has no usable current CA, so a rotation without an outage is
     /// impossible.</exception>
     public async Task BeginAsync(EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken)
@@ -107,15 +93,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // Delete any CA files that remain from an interrupted attempt to start a CA rotation. Those files were never used.
+        // Files that remain from an interrupted start were never used.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Always give the new CA a random serial number and a subject key identifier, even if the topology's kubeadm version would not do
-        // so. The old CA and the new CA have the same subject name, so these two fields are needed to distinguish them.
+        // The two CAs have the same subject. A random serial number and a subject key identifier distinguish them, so set both, whatever
+        // the topology's kubeadm version would do.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -125,10 +111,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         await new StagedCa(folder, New).EnsureAsync(topology, now, cancellationToken, rules);
     }
 
-    /// <summary>
-    /// Updates the CA files in the staging folder, including each member's copy of the CA certificate, for the given phase of the CA
-    /// rotation. Files that are already up to date are not changed.
-    /// </summary>
+    /// <summary>Updates the CA files for a phase, including each member's copy. Files that are up to date are not changed.</summary>
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
     public void Enter(EtcdCaRotationPhase phase, EtcdTopology topology)
@@ -159,12 +142,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Ends the CA rotation by deleting its files from the staging folder, including the private key of the replaced CA.</summary>
+    /// <summary>Ends the rotation. The key of the replaced CA is deleted too.</summary>
     public void DeleteFiles()
     {
-        // Delete the files in an order that is safe if this cleanup is interrupted. Delete new-ca.crt first, because a CA rotation counts
-        // as in progress while that file exists. Delete old-ca.crt last, because the next command uses that file to detect an unfinished
-        // cleanup.
+        // The order is safe if interrupted. new-ca.crt goes first, because it marks a rotation in progress. old-ca.crt goes last, because
+        // it shows the next command that the cleanup is unfinished.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -174,9 +156,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // During a CA rotation, an operator can supply a missing CA private key by saving it as ca.key in the staging folder. If that key
-    // matches the old CA, this method copies it to old-ca.key. If it matches the new CA, this method copies it to new-ca.key. An existing
-    // file is never overwritten.
+    // The operator can supply a missing CA key by saving it as ca.key. It is copied to old-ca.key or new-ca.key, whichever CA it matches,
+    // but never over an existing file.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
@@ -193,8 +174,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    // Copies a CA key file. If the source file does not exist because the key is kept outside the staging folder, this method deletes the
-    // destination file instead.
+    // If the source is missing because the key is kept outside the staging folder, the destination is deleted.
     private void Copy(string from, string to)
     {
         if (_files.Read(from) is not { } key)

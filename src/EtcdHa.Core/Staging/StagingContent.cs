@@ -14,11 +14,9 @@ internal static class StagingContent
     }
 
     /// <summary>
-    /// Returns the status of the CA certificate and of the given members' certificates in the staging folder. Missing files are skipped. No
-    /// private key is read.
+    /// Returns the status of the CA certificate and the members' certificates. Missing files are skipped, and no key is read.
     /// </summary>
-    /// <param name="place">A template with the properties that all results share, such as the path of the staging folder. Each result
-    /// starts as a copy of this template.</param>
+    /// <param name="place">The template for all results, with shared properties such as the staging path.</param>
     public static IEnumerable<EtcdCertificateStatus> Certificates(
         EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

@@ -9,7 +9,6 @@ namespace EtcdHa.Core.Staging;
 /// then renamed atomically. Files are not synced to disk, so a file may be empty after a power loss. The next cmdlet that reads such a file
 /// reports the problem.
 /// </summary>
-/// <param name="root">The folder in which the files are read and written.</param>
 /// <param name="isIgnoredByGit">Whether the folder gets a .gitignore before any file is written.</param>
 internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 {
@@ -20,8 +19,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     private const UnixFileMode NotOwner = (UnixFileMode)0x3F;
 
     /// <summary>
-    /// The FileShare mode with which files in the staging folder are opened for reading. One cmdlet may read the journal while another
-    /// cmdlet writes to it. Windows allows this only if the reader's FileShare mode permits writing.
+    /// One cmdlet may read the journal while another writes to it. Windows allows this only if the reader shares write access.
     /// </summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
@@ -30,7 +28,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
     private string GitIgnorePath => Path.Combine(root, ".gitignore");
 
-    /// <summary>Writes a .gitignore file to the staging folder, unless that file already exists.</summary>
+    /// <summary>Keeps an existing file.</summary>
     public void WriteGitIgnore()
     {
         lock (GitIgnoreLock)
@@ -42,7 +40,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    /// <summary>Deletes the staging folder's .gitignore file if EtcdHa wrote that file. Returns the deleted paths.</summary>
+    /// <summary>Deletes the .gitignore only if EtcdHa wrote it. Returns the deleted paths.</summary>
     public IReadOnlyList<string> DeleteGitIgnore() => ReadText(GitIgnorePath) == GitIgnore ? Delete(GitIgnorePath) : [];
 
     /// <summary>Returns a file's bytes; null if the file does not exist.</summary>
@@ -169,8 +167,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     });
 
     /// <summary>
-    /// Opens a file that is modified directly instead of being replaced atomically, such as a journal or a lock file. If the file is
-    /// missing, it is created with permissions for its owner only.
+    /// Opens a file that is modified in place, such as a journal or a lock file. A missing file is created for its owner only.
     /// </summary>
     /// <exception cref="IOException">Another process has locked the file. All other failures throw
     /// <see cref="EtcdStagingException"/>.</exception>
@@ -206,10 +203,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         Directory.CreateDirectory(folder, PrivateFolder);
     }
 
-    /// <summary>
-    /// Checks whether an exception means that another process has locked the file. The error is ERROR_SHARING_VIOLATION or
-    /// ERROR_LOCK_VIOLATION on Windows, and EWOULDBLOCK on other systems.
-    /// </summary>
+    /// <summary>The error is ERROR_SHARING_VIOLATION or ERROR_LOCK_VIOLATION on Windows, and EWOULDBLOCK on other systems.</summary>
     public static bool IsHeld(Exception e) => e is IOException
         && (OperatingSystem.IsWindows() ? (e.HResult & 0xFFFF) is 32 or 33 : e.HResult == (OperatingSystem.IsLinux() ? 11 : 35));
 
@@ -267,8 +261,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return;
         }
 
-        // Create each missing folder separately, so that each gets owner-only permissions. When .NET creates a nested path, it applies the
-        // permissions only to the last folder.
+        // Create each missing folder separately, because .NET applies the permissions only to the last folder of a nested path.
         string parent = Path.GetDirectoryName(folder)!;
         if (folder != root)
         {
@@ -278,8 +271,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         CreatePrivateFolder(folder);
     }
 
-    // Throws if a folder on the given path is actually a symbolic link or a file. Only the root folder of this StagingFiles object and the
-    // folders below it are checked. Folders that do not exist yet are ignored.
+    // Throws if the root, or an existing folder below it on the path, is a symbolic link or a file.
     private void CheckFolders(string last)
     {
         string folder = root;
@@ -342,8 +334,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         null => false,
     };
 
-    // Checks whether a path is a folder. Returns null if the path does not exist. For speed, it makes a single file system call, because it
-    // runs for every parent folder of every file.
+    // Null if the path does not exist. This runs for every parent of every file, so it makes only one file system call.
     private static bool? IsFolder(string path)
     {
         FileInfo info = new(path);

@@ -17,8 +17,7 @@ namespace EtcdHa.Core.Staging;
 internal sealed class StagingFolder
 {
     /// <summary>
-    /// The file name prefix of a retired CA. <c>Import-EtcdCluster -Refresh</c> retires the staging folder's CA if the cluster no longer
-    /// uses that CA.
+    /// The file name prefix of a CA that <c>Import-EtcdCluster -Refresh</c> set aside, because the cluster no longer uses it.
     /// </summary>
     public const string RetiredCa = "etcd/retired-ca-";
 
@@ -40,10 +39,7 @@ internal sealed class StagingFolder
         Files = new StagingFiles(Path, isIgnoredByGit: true);
     }
 
-    /// <summary>
-    /// A pool of private keys that were generated in advance. <see cref="NewKey"/> takes its keys from this pool. If null, each key is
-    /// generated when it is needed.
-    /// </summary>
+    /// <summary>The pool for <see cref="NewKey"/>; null to generate each key when it is needed.</summary>
     public KeyPool? Keys { get; init; }
 
     public string Path { get; }
@@ -54,17 +50,13 @@ internal sealed class StagingFolder
     public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>
-    /// The file names, without extension, of the retired CAs in the staging folder. A retired CA is a former CA that
-    /// <c>Import-EtcdCluster -Refresh</c> set aside because the cluster no longer uses it.
-    /// </summary>
+    /// <summary>The file names of the retired CAs, without extension.</summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
     /// <summary>
-    /// Whether an etcd downgrade is in progress, according to a marker file in the staging folder. EtcdHa needs the marker file to
-    /// recognize an unfinished downgrade, because etcd does not report which version its members ran earlier.
+    /// A marker file records an unfinished downgrade, because etcd does not report which version its members ran earlier.
     /// </summary>
     public bool IsDowngrading
     {
@@ -89,17 +81,13 @@ internal sealed class StagingFolder
 
     private string DowngradePath => Join(Path, "downgrade.txt");
 
-    /// <summary>
-    /// Whether the staging folder already contains a certificate or a private key, either of the CA or of a member. If so, a newly created
-    /// CA would not match the existing files.
-    /// </summary>
+    /// <summary>Whether the folder has any certificate or key, of the CA or of a member. A new CA would not match them.</summary>
     public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>
-    /// Checks whether a path points to the copy of the topology that EtcdHa keeps in a staging folder. The file name topology.yaml is not
-    /// enough, because an operator may use that name for another file. The file counts as EtcdHa's copy only if its folder also contains
-    /// the CA certificate or a member's kubeadm configuration.
+    /// Checks whether a path is the staged copy of the topology. An operator may name another file topology.yaml, so the folder must also
+    /// have the CA certificate or a member's kubeadm configuration.
     /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
@@ -109,11 +97,9 @@ internal sealed class StagingFolder
 
     public StagedRequests Requests(EtcdTopology topology, EtcdMember member) => new(this, topology, member);
 
-    /// <summary>Returns the path of a CA's certificate file or key file in the staging folder.</summary>
     public string CaPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
 
-    // Returns the path of a member's subfolder in the staging folder. Throws if the member name is unsafe in a path, such as "..". Topology
-    // validation also rejects such names, but this method does not rely on that.
+    // Rejects a name that is unsafe in a path, such as "..", without relying on the topology's validation.
     public string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
             ? Join(Path, PortableName.Of(name))
@@ -127,7 +113,6 @@ internal sealed class StagingFolder
 
     public string CertificatesFolder(EtcdMember member) => Join(MemberFolder(member), CertificatesName);
 
-    /// <summary>Returns the path of a member's certificate in the staging folder.</summary>
     /// <param name="name">The certificate's name, such as <c>etcd/server</c>. Pass <see cref="KubeadmCertificates.CaName"/> to get the
     /// member's copy of the CA certificate.</param>
     public string CertificatePath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".crt");
@@ -136,18 +121,12 @@ internal sealed class StagingFolder
 
     public string RequestPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".csr");
 
-    /// <summary>
-    /// Returns the path in the staging folder of a certificate or key that belongs on a member's host. The CA key is in the staging
-    /// folder's top-level pki folder. All other certificates and keys are in the member's subfolder.
-    /// </summary>
+    /// <summary>Returns the staged path of a host's certificate or key. Only the CA key is outside the member's subfolder.</summary>
     /// <param name="name">The file's path relative to the certificates directory.</param>
     public string HostFilePath(EtcdMember member, string name)
         => name == KubeadmCertificates.CaKeyFile ? CaKeyPath : Join(CertificatesFolder(member), name);
 
-    /// <summary>
-    /// Writes a member's kubeadm configuration to the staging folder. An existing file is left unchanged if it differs from the new content
-    /// only in etcd's <c>initial-cluster-state</c> argument.
-    /// </summary>
+    /// <summary>Keeps an existing file that differs only in <c>initial-cluster-state</c>.</summary>
     public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => WriteGenerated(
         KubeadmConfigPath(member), ReadKubeadmConfig(member) is { } old && InitialClusterState.AreEquivalent(content, old) ? old : content);
 
@@ -173,9 +152,7 @@ internal sealed class StagingFolder
 
     public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
 
-    /// <summary>
-    /// Returns the names, such as <c>etcd/server</c>, of a member's certificates that are missing from the staging folder.
-    /// </summary>
+    /// <summary>Returns names such as <c>etcd/server</c>.</summary>
     public IReadOnlyList<string> MissingCertificates(EtcdMember member)
         => [.. AbsentCertificates(member).Except(UnusedCertificates(member))];
 
@@ -183,9 +160,8 @@ internal sealed class StagingFolder
     public IReadOnlyList<string> UnusedCertificates(EtcdMember member) => KeysWereRemoved(member) ? [.. AbsentCertificates(member)] : [];
 
     /// <summary>
-    /// Checks whether an external CA signs a member's certificates. This is true if the staging folder has the CA certificate, has no CA
-    /// key, and has a certificate signing request for the member. A missing CA key alone is not enough, because <c>Remove-EtcdStaging</c>
-    /// can also delete the key.
+    /// Checks for a CA certificate without its key, and for a signing request of the member. A missing key alone is not enough, because
+    /// <c>Remove-EtcdStaging</c> can also delete it.
     /// </summary>
     public bool HasExternalCa(EtcdMember member) => Files.Exists(CaCertificatePath) && !Files.Exists(CaKeyPath)
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
@@ -199,9 +175,8 @@ internal sealed class StagingFolder
             && !KubeadmCertificates.LeafNames.Any(name => Files.Exists(KeyPath(member, name)));
 
     /// <summary>
-    /// Reads a private key file and returns the private key. <paramref name="publicHalf"/> receives the matching public key. If the file
-    /// does not exist, both results are null. If the file cannot be parsed, the method returns null, and <paramref name="publicHalf"/>
-    /// describes the problem instead of holding a key.
+    /// Both results are null if the file does not exist. If it cannot be parsed, the key is null, and <paramref name="publicHalf"/>
+    /// describes the problem.
     /// </summary>
     public PrivateKey? ReadKey(string path, out CertificateKey? publicHalf) => ParseKey(Files.Read(path), out publicHalf);
 
@@ -227,9 +202,8 @@ internal sealed class StagingFolder
     }
 
     /// <summary>
-    /// Deletes the members' private keys from the staging folder, including temporary key files from interrupted writes. Keys are
-    /// recognized by their file names. Also deletes the etcd snapshots that EtcdHa saved in the staging folder as a precaution, for example
-    /// before an upgrade. Certificates and configurations are kept.
+    /// Deletes the members' keys, including temporary files from interrupted writes, and the safety snapshots. Keys are recognized by their
+    /// file names. These include a member's ca.key, which EtcdHa never writes, but operators copy there by hand.
     /// </summary>
     /// <returns>The absolute paths of the deleted files.</returns>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
@@ -254,9 +228,8 @@ internal sealed class StagingFolder
         folder => CertificateFileNames().Where(n => n.EndsWith(".key", StringComparison.Ordinal)).Select(n => Join(folder, n)));
 
     /// <summary>
-    /// Deletes EtcdHa's files from the staging folder, and then deletes the folders that became empty. Files are recognized only by their
-    /// path. A user's own kubeadm configuration or certificate is therefore also deleted if it has a path that EtcdHa uses. Files at other
-    /// paths are kept, and are listed in the return value.
+    /// Deletes EtcdHa's files, and then the folders that became empty. Files are recognized only by their path, so an operator's own file
+    /// at such a path is deleted too. Other files are kept, and listed in the result.
     /// </summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
     public StagingRemoval Remove()
@@ -292,9 +265,7 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // Throws if the staging path points to a machine's real /etc/kubernetes directory, because cleaning up that directory would delete
-    // files that are in use. Such a directory is recognized by two signs. It has no topology.yaml. It also has either a manifests folder or
-    // a leaf certificate's private key in its pki folder.
+    // Protects a machine's real /etc/kubernetes, whose files are in use.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))
@@ -319,7 +290,7 @@ internal sealed class StagingFolder
         ];
         if (gone.Length > 0)
         {
-            // List subfolders before their parents. Folders are deleted in this order, and only an empty folder can be deleted.
+            // Subfolders come before their parents, because only an empty folder can be deleted.
             string[] names = [$"{CertificatesName}/etcd", CertificatesName, .. holdsCa ? ["etcd"] : Array.Empty<string>()];
             string[] ours = [.. names.Select(name => Join(folder, name)), folder];
             removed.AddRange(gone);
@@ -328,14 +299,11 @@ internal sealed class StagingFolder
         }
     }
 
-    // Returns the paths of all CA files with the given extensions in the staging folder. This covers the current CA, the old and new CA of
-    // a CA rotation, and former CAs that the cluster no longer uses.
+    // Covers the current CA, both CAs of a rotation, and the retired CAs.
     private IEnumerable<string> CaPaths(params string[] extensions)
         => StagedRotation.Names.Prepend(KubeadmCertificates.CaName).Concat(RetiredCas)
             .SelectMany(name => extensions.Select(extension => CaPath(name, extension)));
 
-    // Returns the names of all certificate, key and signing request files that a member's folder in the staging folder can contain. The
-    // names include ca.key: EtcdHa never writes that file there, but operators copy it there by hand.
     private IEnumerable<string> AbsentCertificates(EtcdMember member)
         => KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)));
 

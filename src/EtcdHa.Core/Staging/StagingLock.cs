@@ -15,10 +15,7 @@ internal sealed class StagingLock : IDisposable
 
     private StagingLock(FileStream file) => _file = file;
 
-    /// <summary>
-    /// Whether the staging folder's lock really keeps other cmdlets out. False if the file system does not support file locks, as on many
-    /// network shares.
-    /// </summary>
+    /// <summary>False if the file system does not support file locks, as on many network shares.</summary>
     public bool IsExclusive => !CanOpen(_file.Name);
 
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another process holds the lock.</exception>
@@ -35,16 +32,15 @@ internal sealed class StagingLock : IDisposable
         throw new EtcdLockException(EtcdError.StagingLocked, stagingPath, who) { Subject = stagingPath, Holder = holder };
     }
 
-    /// <summary>Tries to lock a staging folder, without waiting.</summary>
-    /// <returns>The acquired lock; null if another process has locked the folder.</returns>
+    /// <summary>Does not wait. Returns null if another process has locked the folder.</summary>
     /// <exception cref="EtcdStagingException">The lock file cannot be created or opened.</exception>
     public static StagingLock? TryTake(string stagingPath)
     {
         try
         {
-            // Deleting a lock file is normally risky: one process could lock the deleted file while another process locks a new file with
-            // the same name. FileOptions.DeleteOnClose avoids this race in two ways. When .NET closes the file, it deletes the file before
-            // it releases the lock. When .NET opens the file, it tries again if the file was deleted just before the lock was acquired.
+            // Deleting a lock file is normally a race: one process could lock the deleted file while another locks a new one. DeleteOnClose
+            // is safe, because .NET deletes the file before it releases the lock, and opens it again if it was deleted just before the lock
+            // was acquired.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }
@@ -70,7 +66,7 @@ internal sealed class StagingLock : IDisposable
         }
         catch (IOException)
         {
-            // The staging folder could not be deleted, because another process has started to use it. Leave the folder in place.
+            // Another process has started to use the folder.
         }
     }
 

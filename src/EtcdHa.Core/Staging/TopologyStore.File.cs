@@ -12,17 +12,15 @@ internal static partial class TopologyStore
     /// the file cannot be read at all, the error ID is <c>TopologyFileUnreadable</c>.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
-    // Returns a copy of the topology that has its Path property set to the topology file's path. Relative paths in the topology are made
-    // absolute, using the topology file's folder as the base.
+    // Sets the topology's Path, and resolves its relative paths against the file's folder.
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
         return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
     }
 
-    // Returns the YAML for a topology file that will be saved at the given path. The topology can refer to other files, such as SSH keys.
-    // Files in the same git repository as the topology file get relative paths with forward slashes, so that the topology file works in any
-    // checkout on any operating system. If the topology file is not in a git repository, only files under its folder get relative paths.
+    // Files in the same git repository, such as SSH keys, get relative paths with forward slashes, so that the topology works in any
+    // checkout on any operating system. Outside a repository, only files under the topology's folder do.
     private static string TextAt(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -38,8 +36,7 @@ internal static partial class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // Returns a file's relative path for use in a topology file. The path always starts with "./" or "../". This prefix prevents two
-        // misreadings: a file named "none" as the keyword none, and a file named "~key" as a user's home directory.
+        // The prefix "./" keeps a file named "none" from being read as the keyword, and "~key" as a home directory.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -54,8 +51,7 @@ internal static partial class TopologyStore
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files is null or [] ? files
             : files.Select(map).OfType<string>().ToArray() is { Length: > 0 } mapped ? mapped : null;
 
-        // Converts the path of the SSH agent's socket in the same way as the topology's other paths. The agent setting can also be "none",
-        // "SSH_AUTH_SOCK" or an environment variable ("$NAME"). These values are not paths, so they stay unchanged.
+        // "none", "SSH_AUTH_SOCK" and "$NAME" are not paths.
         string? MapAgent(string? agent)
             => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
         T MapOptions<T>(T ssh)
@@ -88,8 +84,7 @@ internal static partial class TopologyStore
     /// Edits a topology file in place. Only changed values are edited. Comments, key order, quoting, relative paths, line endings, byte
     /// order mark and file mode are preserved.
     /// </summary>
-    /// <param name="change">A function that receives the topology from the file (see <see cref="Load"/>), and returns the changed
-    /// topology.</param>
+    /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
     /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file could not be edited, and was left
     /// unchanged.</exception>
@@ -99,8 +94,7 @@ internal static partial class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // First try to edit the topology file by rewriting only the values that changed. If that fails, try a broader edit, which also
-        // rewrites unchanged values in EtcdHa's own YAML notation.
+        // First rewrite only the changed values. If that fails, also rewrite unchanged values in EtcdHa's own notation.
         string edited = TryEdit(Tree(old)) ?? TryEdit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -119,15 +113,13 @@ internal static partial class TopologyStore
             }
         }
 
-        // Converts a topology to a YAML tree for editing the existing topology file. The tree normally omits kubeadmApiVersion if its value
-        // is the default. If the existing file has a kubeadmApiVersion field, the tree keeps the field, so that the edit does not delete it
-        // from the file.
+        // A default kubeadmApiVersion is normally omitted. Keep it if the file has the field, so that the edit does not delete it.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
     }
 
-    /// <summary>Reads a topology file. Returns null if the file is missing or is not a valid topology.</summary>
+    /// <summary>Returns null if the file is missing or is not a valid topology.</summary>
     public static EtcdTopology? TryLoad(string path)
     {
         try
@@ -140,14 +132,12 @@ internal static partial class TopologyStore
         }
     }
 
-    /// <summary>Reads the text of a kubeadm configuration file on the workstation.</summary>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>
         new(path, WorkstationFile.Read(path));
 
     /// <summary>
-    /// Writes a topology to a file atomically. If the file already holds an equivalent topology, the file is not changed. If the file holds
-    /// a different topology, the file is edited in place.
+    /// Writes a topology file atomically. An equivalent file is not changed, and a different topology is edited in place.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: the file exists with different content, and
     /// <paramref name="replace"/> is false. <c>TopologyFileUnwritable</c>: the file cannot be written.</exception>
@@ -170,8 +160,7 @@ internal static partial class TopologyStore
         }
     }
 
-    // Prepares a topology for export to a file. If the initial-cluster-token has already been generated, this method clears
-    // IsTokenGenerated, so that the file stores the token as an ordinary, fixed value.
+    // A token that has already been generated is exported as an ordinary, fixed value.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

@@ -8,12 +8,10 @@ namespace EtcdHa.Core.Staging;
 /// </summary>
 internal static class WorkstationFile
 {
-    /// <summary>Returns the text of a file on the workstation.</summary>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file does not exist or cannot be read.</exception>
     public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("the file does not exist"), path);
 
     /// <summary>Writes a file atomically, unless the file already has the same content.</summary>
-    /// <returns>Whether the file was created, updated or left unchanged.</returns>
     /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: a different file exists and <paramref name="replace"/> is false;
     /// <c>TopologyFileUnwritable</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>

@@ -3,8 +3,8 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The append-only journal in a staging folder, in JSON Lines format. Before a cmdlet runs a step, an entry for that step is flushed to
-/// disk. The journal holds no secrets.
+/// The append-only journal in a staging folder, in JSON Lines format. A phase's entry is flushed to disk before the phase runs. The journal
+/// holds no secrets.
 /// </summary>
 internal sealed class WorkstationJournal : IDisposable
 {
@@ -33,7 +33,7 @@ internal sealed class WorkstationJournal : IDisposable
         return new WorkstationJournal(file);
     }
 
-    /// <summary>Returns the cmdlet executions that the journal records, newest first. The list is empty if there is no journal.</summary>
+    /// <summary>Returns the recorded runs, newest first; empty if there is no journal.</summary>
     public static IReadOnlyList<EtcdRunJournal> Read(string stagingPath)
     {
         JournalLine[] lines = [.. Lines(stagingPath)];
@@ -41,8 +41,7 @@ internal sealed class WorkstationJournal : IDisposable
         EtcdRunJournal[] runs = [.. lines.GroupBy(l => l.RunId).Select(run => Run(stagingPath, [.. run])).OfType<EtcdRunJournal>()];
         Array.Reverse(runs);
 
-        // If the journal has no end entry for the newest cmdlet execution, that cmdlet was either interrupted or is still running. It is
-        // still running if the staging folder is locked.
+        // A run without an end entry is still running if the staging folder is locked.
         if (isHeld && runs is [{ State: EtcdRunState.Interrupted } newest, ..])
         {
             runs[0] = newest with { State = EtcdRunState.Running };
@@ -51,13 +50,9 @@ internal sealed class WorkstationJournal : IDisposable
         return runs;
     }
 
-    /// <summary>
-    /// Checks the journal to find out whether the user has already been warned about the interrupted command that has the given run ID.
-    /// </summary>
     public static bool WasInterruptionReported(string stagingPath, string runId)
         => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
 
-    /// <summary>Appends a line to the journal.</summary>
     /// <param name="wait">Whether to flush this line, and all earlier lines, to disk before returning.</param>
     public void Add(JournalLine line, bool wait = true)
     {

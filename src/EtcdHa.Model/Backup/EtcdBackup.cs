@@ -6,10 +6,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The file extension of a snapshot that <c>Protect-EtcdSnapshot</c> encrypted.</summary>
     public const string EncryptedExtension = ".cms";
 
-    /// <summary>
-    /// The absolute path of the backup's snapshot file. If the backup has only an encrypted snapshot, this is the path of the encrypted
-    /// file.
-    /// </summary>
+    /// <summary>The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</summary>
     public required string Path { get; init; }
 
     /// <summary>The name of the topology, or the member names if the topology has no name.</summary>
@@ -39,10 +36,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The container images that the members were running when the backup was taken.</summary>
     public IReadOnlyList<EtcdBackupImage> Images { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdBackupImage>();
 
-    /// <summary>
-    /// The topology that was saved with the backup; null if the saved topology file is missing or unreadable. If you pipe the backup to
-    /// another cmdlet, this property binds to that cmdlet's -Topology parameter.
-    /// </summary>
+    /// <summary>The topology that was saved with the backup; null if its file is missing or unreadable. Binds to -Topology.</summary>
     public EtcdTopology? Topology { get; init; }
 
     /// <summary>The files missing from the backup, such as the manifest of a member whose host was down.</summary>
@@ -58,9 +52,8 @@ public sealed record EtcdBackup : ICompactJson
     public long? CompressedLength { get; init; }
 
     /// <summary>
-    /// Whether the backup is verified. A verified backup meets three conditions. First, its snapshot passed the integrity check. Second, no
-    /// mismatch was found between the hash of the snapshot's data and the hash of the members' data. Third, the size of the snapshot file
-    /// has not changed since the backup was made. Use <c>Test-EtcdSnapshot</c> to verify the snapshot file again.
+    /// Whether the snapshot passed the integrity check, no mismatch with the members' data hash was found, and the file's size has not
+    /// changed since the backup. Use <c>Test-EtcdSnapshot</c> to verify the file again.
     /// </summary>
     public bool IsVerified
         => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.HashCheck != EtcdSnapshotHashCheck.Mismatch;

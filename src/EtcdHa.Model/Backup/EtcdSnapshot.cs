@@ -12,7 +12,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>Size of the snapshot in bytes.</summary>
     public required long Length { get; init; }
 
-    /// <summary>The result of checking the snapshot file's integrity: verified, invalid, or without a checksum.</summary>
+    /// <summary>The result of the integrity check.</summary>
     public EtcdSnapshotIntegrity Integrity
         => Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.Invalid
         : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
@@ -87,9 +87,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>Whether etcd authentication was enabled when the snapshot was taken.</summary>
     public bool? IsAuthEnabled { get; init; }
 
-    /// <summary>
-    /// The result of comparing the hash of the snapshot's data with the data hashes that the running cluster's members report.
-    /// </summary>
+    /// <summary>The result of comparing the snapshot's data hash with those of the running members.</summary>
     public EtcdSnapshotHashCheck HashCheck { get; init; }
 
     /// <summary>The result of starting a temporary etcd from the snapshot; null if this test was not run.</summary>

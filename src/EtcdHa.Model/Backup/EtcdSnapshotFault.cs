@@ -16,9 +16,7 @@ public enum EtcdSnapshotFault
     /// <summary>The SHA-256 checksum at the end of the snapshot file does not match the file's contents.</summary>
     ChecksumMismatch,
 
-    /// <summary>
-    /// The snapshot file is not a bbolt database (etcd's storage format), because it does not start with a valid bbolt meta page.
-    /// </summary>
+    /// <summary>The file does not start with a valid meta page of bbolt, etcd's storage format.</summary>
     NotDatabase,
 
     /// <summary>The snapshot file is incomplete: it is shorter than the size that its database declares.</summary>
@@ -33,9 +31,7 @@ public enum EtcdSnapshotFault
     /// <summary>A page of the snapshot's bbolt database is neither in use nor listed as free.</summary>
     PageUnreachable,
 
-    /// <summary>
-    /// A page of the snapshot's bbolt database has the wrong ID or type, or declares more content than fits into the page.
-    /// </summary>
+    /// <summary>A database page has the wrong ID or type, or declares more content than fits into it.</summary>
     PageMalformed,
 
     /// <summary>The keys in the snapshot's database are out of order, so lookups would miss some of them.</summary>

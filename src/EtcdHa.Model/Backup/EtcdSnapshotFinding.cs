@@ -8,12 +8,9 @@ public sealed record EtcdSnapshotFinding(EtcdSnapshotFault Fault, string Text) :
     /// <summary>The database page that has the problem; null if the problem is not specific to a page.</summary>
     public long? Page { get; init; }
 
-    /// <summary>
-    /// The name of the bbolt bucket in the snapshot's database that has the problem, such as the bucket <c>key</c>. Null if the problem is
-    /// not specific to a bucket.
-    /// </summary>
+    /// <summary>The bbolt bucket that has the problem, such as <c>key</c>; null if the problem is not specific to a bucket.</summary>
     public string? Bucket { get; init; }
 
-    /// <summary>Returns the description of the problem that was found in the snapshot file.</summary>
+    /// <summary>Returns the description.</summary>
     public override string ToString() => Text;
 }

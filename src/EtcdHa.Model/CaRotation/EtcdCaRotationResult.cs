@@ -1,33 +1,22 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The changes that one phase of a CA rotation made to a member, and the results of the test connections that verified those changes.
-/// </summary>
+/// <summary>The changes that one phase of a CA rotation made to a member, and their verification.</summary>
 public sealed record EtcdCaRotationResult : EtcdHostResult
 {
-    /// <summary>The stage of the CA rotation that this result describes: TrustBoth, Reissue or RemoveOldCa.</summary>
+    /// <summary>The phase: TrustBoth, Reissue or RemoveOldCa.</summary>
     public required EtcdCaRotationPhase Phase { get; init; }
 
-    /// <summary>
-    /// The results of test connections to the member's ports. Each result shows whether a port accepts client certificates from the old CA
-    /// or from the new CA.
-    /// </summary>
+    /// <summary>The test connections that show which CA each of the member's ports accepts.</summary>
     public required IReadOnlyList<EtcdCaProbe> Probes { get; init => field = IndexedList.Of(value); }
 }
 
-/// <summary>
-/// The result of a test connection to a member during a CA rotation. The test uses a temporary client certificate from the old CA or the
-/// new CA, to find out whether the member trusts that CA.
-/// </summary>
+/// <summary>A test connection that checks whether a member trusts the old or the new CA, with a temporary client certificate.</summary>
 public sealed record EtcdCaProbe : ICompactJson
 {
-    /// <summary>The URL of the member's port that the test connection was made to.</summary>
+    /// <summary>The URL of the tested port.</summary>
     public required string Url { get; init; }
 
-    /// <summary>
-    /// Shows which CA issued the client certificate for a test connection during a CA rotation. True if the issuer is the CA that remains
-    /// after the rotation. False if the issuer is the CA that the rotation removes.
-    /// </summary>
+    /// <summary>True if the client certificate is from the CA that remains; false if it is from the CA that is removed.</summary>
     public required bool IsTargetCa { get; init; }
 
     /// <summary>Whether the member accepted the test connection and its client certificate.</summary>

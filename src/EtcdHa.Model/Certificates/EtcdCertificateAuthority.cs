@@ -10,16 +10,10 @@ public sealed record EtcdCertificateAuthority : EtcdCertificate
     public EtcdCertificateAuthority(EtcdCertificate certificate, string stagingPath)
         : base(certificate) => StagingPath = stagingPath;
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the value binds to that
-    /// cmdlet's -StagingPath parameter.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>
-    /// The topology that the CA was created for; null if none was given. If you pipe this object to another cmdlet, that cmdlet uses this
-    /// topology.
-    /// </summary>
+    /// <summary>The topology that the CA was created for; null if none was given.</summary>
     public EtcdTopology? Topology { get; init; }
 
     /// <summary>Whether the CA key is on the workstation. False for an external CA.</summary>

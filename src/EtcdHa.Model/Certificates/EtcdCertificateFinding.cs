@@ -5,6 +5,6 @@ namespace EtcdHa;
 /// <param name="Text">A description of the problem, with the values found.</param>
 public sealed record EtcdCertificateFinding(EtcdCertificateState State, string Text) : ICompactJson
 {
-    /// <summary>Returns the description of the certificate's problem.</summary>
+    /// <summary>Returns the description.</summary>
     public override string ToString() => Text;
 }

@@ -32,13 +32,10 @@ public sealed record EtcdCertificateRenewal : EtcdMemberResult
     /// </summary>
     public string? ServedSerialNumber { get; init; }
 
-    /// <summary>
-    /// The result of the renewal. Created means that the host had no previous certificate. Updated means that a previous certificate was
-    /// replaced. Unchanged means that the host already had the new certificate.
-    /// </summary>
+    /// <summary>Created if the host had no certificate, Updated if one was replaced, and Unchanged if it already had the new one.</summary>
     public EtcdChange Status => OldSerialNumber is null ? EtcdChange.Created
         : OldSerialNumber == SerialNumber ? EtcdChange.Unchanged : EtcdChange.Updated;
 
-    /// <summary>Returns the member name, the certificate name and the status of the certificate's renewal.</summary>
+    /// <summary>Returns the member name, the certificate name and the status.</summary>
     public override string ToString() => $"{Member}: {Name}: {Status}";
 }

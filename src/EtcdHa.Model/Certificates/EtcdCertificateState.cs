@@ -6,9 +6,7 @@ public enum EtcdCertificateState
     /// <summary>The certificate has no problems.</summary>
     Ok,
 
-    /// <summary>
-    /// The certificate's CA expires earlier than the certificate itself. The certificate will stop working when the CA expires.
-    /// </summary>
+    /// <summary>The CA expires before the certificate, which then stops working.</summary>
     CaExpiresFirst,
 
     /// <summary>The CA certificate file contains more than one CA certificate, as it does during a CA rotation.</summary>
@@ -44,10 +42,7 @@ public enum EtcdCertificateState
     /// <summary>The certificate has expired.</summary>
     Expired,
 
-    /// <summary>
-    /// The certificate that the member presents could not be read, because the member does not respond on the port that uses this
-    /// certificate.
-    /// </summary>
+    /// <summary>The member does not respond on the port that uses this certificate.</summary>
     NotServed,
 
     /// <summary>The file does not contain a readable certificate.</summary>

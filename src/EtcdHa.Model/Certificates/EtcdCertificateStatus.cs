@@ -3,8 +3,7 @@ namespace EtcdHa;
 /// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
 public sealed record EtcdCertificateStatus : ICompactJson
 {
-    // A certificate that expires within this number of days is reported as an error, because too little time is left to schedule a
-    // maintenance window for the renewal.
+    // With fewer days left, there is too little time to schedule a maintenance window for the renewal.
     private const int CriticalDays = 7;
 
     /// <summary>The topology of the cluster.</summary>
@@ -15,10 +14,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses the path as
-    /// its -StagingPath.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>Where the certificate was found.</summary>
@@ -33,10 +29,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public required string Name { get; init; }
 
-    /// <summary>
-    /// The absolute path of the certificate file. If the certificate was read from a TLS handshake, this is the URL of the member's port,
-    /// such as <c>https://10.0.0.6:2379</c>.
-    /// </summary>
+    /// <summary>The absolute path of the file, or the URL of the port for a certificate from a TLS handshake.</summary>
     public required string Path { get; init; }
 
     /// <summary>
@@ -57,10 +50,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// <summary>The certificate's serial number in lower-case hex.</summary>
     public string? SerialNumber { get; init; }
 
-    /// <summary>
-    /// The serial number of the certificate that the running member presents over TLS, for comparison with the serial number in the
-    /// certificate file; null if unknown.
-    /// </summary>
+    /// <summary>The serial number of the certificate that the running member presents; null if unknown.</summary>
     public string? ServedSerialNumber { get; init; }
 
     /// <summary>The time at which the certificate becomes valid, in UTC.</summary>
@@ -78,9 +68,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// <summary>The algorithm of the certificate's key; null if kubeadm does not support that algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
-    /// <summary>
-    /// The certificate's subject alternative names (DNS names and IP addresses), in the order in which the certificate lists them.
-    /// </summary>
+    /// <summary>The subject alternative names (DNS names and IP addresses), in the certificate's order.</summary>
     public IReadOnlyList<string> SubjectAlternativeName { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>Extended key usages: <c>serverAuth</c>, <c>clientAuth</c>, others by their object identifier.</summary>
@@ -122,8 +110,6 @@ public sealed record EtcdCertificateStatus : ICompactJson
         _ => DaysLeft < CriticalDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
     };
 
-    /// <summary>
-    /// Returns <c>path: problems</c> for a certificate that has problems, and <c>path: name</c> for a certificate that has none.
-    /// </summary>
+    /// <summary>Returns <c>path: problems</c>, or <c>path: name</c> if there are no problems.</summary>
     public override string ToString() => $"{Path}: {(Findings.Count == 0 ? Name : string.Join("; ", Findings))}";
 }

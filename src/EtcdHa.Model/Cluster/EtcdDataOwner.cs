@@ -1,29 +1,25 @@
 namespace EtcdHa;
 
-/// <summary>Identifies the owner of the etcd data directory that was found on a member's host.</summary>
+/// <summary>The owner of the data directory on a member's host.</summary>
 public enum EtcdDataOwner
 {
-    /// <summary>The etcd data directory does not exist or contains no member data.</summary>
+    /// <summary>The directory does not exist or contains no member data.</summary>
     None,
 
-    /// <summary>
-    /// The etcd data directory belongs to this member: its cluster ID and member ID match the IDs computed from the topology.
-    /// </summary>
+    /// <summary>The cluster ID and the member ID match the IDs computed from the topology.</summary>
     ThisMember,
 
     /// <summary>
-    /// The etcd data directory belongs to the topology's cluster, but not necessarily to this host's member. The member ID in the data
-    /// differs from the ID that EtcdHa computes for the member from the topology. Either the member joined after the cluster was
-    /// bootstrapped, or the data belongs to another member.
+    /// The data belongs to this cluster, but its member ID differs from the computed one. Either the member joined after the bootstrap, or
+    /// the data belongs to another member.
     /// </summary>
     ThisCluster,
 
-    /// <summary>The etcd data directory belongs to a different cluster than the topology describes.</summary>
+    /// <summary>The data belongs to a different cluster.</summary>
     AnotherCluster,
 
     /// <summary>
-    /// EtcdHa cannot determine which member the etcd data directory belongs to. Either the write-ahead log is unreadable, or the expected
-    /// member ID cannot be computed because the topology has no initial-cluster-token yet.
+    /// The write-ahead log is unreadable, or the topology has no initial-cluster-token yet to compute the member ID from.
     /// </summary>
     Unknown,
 }

@@ -12,19 +12,13 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>The member that the checked endpoint belongs to; null if the endpoint was not taken from a topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
-    /// folder.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The members of the topology that were not selected for the check. Empty if the check covers the whole cluster.</summary>
     public IReadOnlyList<string> UncheckedMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>
-    /// The host from which the health check connected to etcd, as <c>user@host[:port]</c>. Null if the check connected directly from the
-    /// workstation.
-    /// </summary>
+    /// <summary>The host that the check connected from, as <c>user@host[:port]</c>; null for the workstation.</summary>
     public string? From { get; init; }
 
     /// <summary>
@@ -34,8 +28,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public required bool Healthy { get; init; }
 
     /// <summary>
-    /// Whether the member has quorum. True if a linearizable read on the member succeeded, even if an etcd alarm is active. False if the
-    /// member responded but the read failed, or if the member is a learner. Null if the member did not respond.
+    /// True if a linearizable read succeeded, even with an active alarm. False if the member responded but the read failed, or if it is a
+    /// learner. Null if the member did not respond.
     /// </summary>
     public bool? HasQuorum { get; init; }
 
@@ -95,10 +89,7 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>Size of the database file in bytes.</summary>
     public long? DbSize { get; init; }
 
-    /// <summary>
-    /// The number of bytes in use in etcd's database file. Defragmentation would shrink the file to this size. Null for etcd 3.3 and
-    /// earlier.
-    /// </summary>
+    /// <summary>The bytes in use in the database file, which is its size after defragmentation; null for etcd 3.3 and earlier.</summary>
     public long? DbSizeInUse { get; init; }
 
     /// <summary>The database quota in bytes; null for etcd 3.5 and earlier, which do not report it.</summary>
@@ -122,9 +113,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     internal IReadOnlyList<(string MemberId, string Alarm)> AlarmOwners { get; init; } = [];
 
     /// <summary>
-    /// A warning that the endpoint belongs to a different cluster than the cluster in the topology. EtcdHa detects this from the member ID
-    /// and cluster ID that the endpoint reports. The value is empty if the IDs match the topology or cannot be compared. This warning does
-    /// not make the endpoint unhealthy.
+    /// A warning that the endpoint's member ID and cluster ID belong to another cluster; empty if they match the topology or cannot be
+    /// compared. The warning does not make the endpoint unhealthy.
     /// </summary>
     public string Warning { get; init; } = "";
 

@@ -8,10 +8,7 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
-    /// -StagingPath.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The cluster ID in lower-case hex; null if no member reported it.</summary>

@@ -1,26 +1,21 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The quorum guard's decision on whether an action on a running cluster is safe, with the member counts behind the decision.
-/// </summary>
+/// <summary>The quorum guard's decision on an action, with the member counts behind it.</summary>
 public sealed record EtcdQuorumDecision : ICompactJson
 {
-    /// <summary>The topology of the cluster that this decision of the quorum guard applies to.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>
-    /// The members that are affected by the action that the quorum guard evaluated. Empty if the action is adding a member
-    /// (<see cref="EtcdQuorumAction.Add"/>).
-    /// </summary>
+    /// <summary>The members that the action affects; empty for <see cref="EtcdQuorumAction.Add"/>.</summary>
     public required IReadOnlyList<EtcdMember> Member { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The action on the cluster that the quorum guard evaluated, such as stopping or adding a member.</summary>
+    /// <summary>The evaluated action.</summary>
     public required EtcdQuorumAction Action { get; init; }
 
-    /// <summary>The quorum guard's verdict (Allow, Wait or Deny) on an action such as stopping a member.</summary>
+    /// <summary>Whether the action may run now, later or not at all.</summary>
     public required EtcdQuorumVerdict Verdict { get; init; }
 
-    /// <summary>The reason why the quorum guard allows or blocks an action such as stopping a member.</summary>
+    /// <summary>The reason for the verdict.</summary>
     public required EtcdQuorumReason Reason { get; init; }
 
     /// <summary>The number of voting members in the cluster's member list.</summary>
@@ -29,37 +24,29 @@ public sealed record EtcdQuorumDecision : ICompactJson
     /// <summary>The number of voting members that are healthy now.</summary>
     public required int Serving { get; init; }
 
-    /// <summary>
-    /// The number of voting members that are certain to stay healthy if the action that the quorum guard evaluated is carried out.
-    /// </summary>
+    /// <summary>The number of voting members that are certain to stay healthy if the action is carried out.</summary>
     public required int Remaining { get; init; }
 
-    /// <summary>
-    /// The number of healthy voting members that the cluster needs for a quorum, during or after the action that the quorum guard
-    /// evaluated.
-    /// </summary>
+    /// <summary>The number of healthy voting members that the cluster needs during or after the action.</summary>
     public required int Quorum { get; init; }
 
-    /// <summary>
-    /// One sentence that explains why the quorum guard allows or blocks an action such as stopping a member. The sentence includes the
-    /// member counts on which the decision is based.
-    /// </summary>
+    /// <summary>One sentence that explains the verdict, with the member counts.</summary>
     public required string Text { get; init; }
 
-    /// <summary>What the operator should do if the quorum guard blocks the evaluated action; empty if the action is allowed.</summary>
+    /// <summary>What the operator should do; empty if the action is allowed.</summary>
     public string Remedy { get; init; } = "";
 
     /// <summary>
-    /// Whether the cluster keeps its quorum if the action that the quorum guard evaluated is carried out. Also true if there is no quorum
-    /// to lose, because the cluster is not running or has already lost its quorum.
+    /// Whether the cluster keeps its quorum if the action is carried out. Also true if there is no quorum to lose, because the cluster is
+    /// not running or has already lost it.
     /// </summary>
     public bool KeepsQuorum
         => Remaining >= Quorum
             || Reason is EtcdQuorumReason.ClusterNotRunning or EtcdQuorumReason.NonVotingMember or EtcdQuorumReason.QuorumAlreadyLost;
 
-    /// <summary>Whether the quorum guard allows the evaluated action, such as stopping a member, to run now.</summary>
+    /// <summary>Whether the action may run now.</summary>
     public bool IsAllowed => Verdict == EtcdQuorumVerdict.Allow;
 
-    /// <summary>Returns the quorum guard's verdict, followed by the sentence that explains the verdict.</summary>
+    /// <summary>Returns the verdict and its explanation.</summary>
     public override string ToString() => $"{Verdict}: {Text}";
 }

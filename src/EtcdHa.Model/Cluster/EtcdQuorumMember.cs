@@ -18,7 +18,7 @@ public sealed record EtcdQuorumMember : ICompactJson
     /// <summary>Whether the member has started at least once. Until then, etcd's member list has no name for the member.</summary>
     public bool HasStarted => Name != Id;
 
-    /// <summary>Whether the member list has no client URL of the member. A founding member has a name before its first start.</summary>
+    /// <summary>Whether the member list has no client URL of the member. An initial member has a name before its first start.</summary>
     internal bool LacksClientUrl { get; init; }
 
     /// <summary>The name to show. For a member that has never started, this is its name in the topology, if it has one.</summary>

@@ -12,42 +12,28 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>
-    /// The member whose apiserver-etcd-client certificate was copied to the control plane host. Each member has its own
-    /// apiserver-etcd-client certificate, and the API server can use any of them.
-    /// </summary>
+    /// <summary>The member whose apiserver-etcd-client certificate was copied. The API server can use that of any member.</summary>
     public required EtcdMember SourceMember { get; init; }
 
-    /// <summary>The SSH target of the control plane host to which the etcd client certificate files were copied.</summary>
+    /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>
-    /// The path of etcd's CA certificate on the control plane host. Use it as <c>etcd.external.caFile</c> in the kubeadm configuration.
-    /// </summary>
+    /// <summary>The path of the CA certificate on the host, for kubeadm's <c>etcd.external.caFile</c>.</summary>
     public required string CaFile { get; init; }
 
-    /// <summary>
-    /// The path of the etcd client certificate on the control plane host. Use it as <c>etcd.external.certFile</c> in the kubeadm
-    /// configuration.
-    /// </summary>
+    /// <summary>The path of the client certificate on the host, for kubeadm's <c>etcd.external.certFile</c>.</summary>
     public required string CertFile { get; init; }
 
-    /// <summary>
-    /// The path of the etcd client's private key on the control plane host. Use it as <c>etcd.external.keyFile</c> in the kubeadm
-    /// configuration.
-    /// </summary>
+    /// <summary>The path of the client's private key on the host, for kubeadm's <c>etcd.external.keyFile</c>.</summary>
     public required string KeyFile { get; init; }
 
     /// <summary>When the client certificate expires.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>
-    /// Summarizes how copying the etcd client certificate files changed the control plane host. <see cref="Steps"/> has the individual
-    /// changes.
-    /// </summary>
+    /// <summary>The overall change, combined from the <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>The individual actions on the host, such as writing a file, in the order in which they ran.</summary>
+    /// <summary>The steps on the host, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>

@@ -27,9 +27,6 @@ public sealed record EtcdExternalConfig : ICompactJson
     /// <summary>The generated kubeadm configuration as text.</summary>
     public required string Content { get; init; }
 
-    /// <summary>
-    /// Shows whether the cmdlet wrote the kubeadm configuration to the output file, or found that file already up to date. Null if no
-    /// output file was requested.
-    /// </summary>
+    /// <summary>Whether the output file was written or was already up to date; null if no output file was requested.</summary>
     public EtcdChange? Status { get; init; }
 }

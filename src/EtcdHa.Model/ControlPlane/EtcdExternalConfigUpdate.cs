@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The result of updating and verifying the etcd endpoints that a control plane is configured with. If you pipe this object to another
-/// cmdlet, that cmdlet acts on the whole cluster, because the object has no <c>Member</c> property.
+/// The result of updating and verifying a control plane's etcd endpoints. This type has no <c>Member</c> property, so piping it to another
+/// cmdlet selects the whole cluster.
 /// </summary>
 public sealed record EtcdExternalConfigUpdate : ICompactJson
 {
@@ -15,30 +15,22 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>
-    /// Specifies where the etcd endpoints were updated, for example in the API server's manifest or in kubeadm's ClusterConfiguration.
-    /// </summary>
+    /// <summary>Where the endpoints were updated.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The etcd endpoints that the control plane was configured with before the update.</summary>
+    /// <summary>The endpoints before the update.</summary>
     public required IReadOnlyList<string> OldEndpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The etcd endpoints that the control plane is configured with after the update.</summary>
+    /// <summary>The endpoints after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>
-    /// The overall result of updating the control plane's etcd endpoints, such as Updated or Unchanged. The value summarizes the individual
-    /// actions in <see cref="Steps"/>.
-    /// </summary>
+    /// <summary>The overall change, combined from the <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>The individual actions that were run to update the etcd endpoints, such as writing a file, in execution order.</summary>
+    /// <summary>The steps on the host, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>
-    /// The time that it took to update the etcd endpoints. It is measured from the opening of the SSH connection to the last response from
-    /// the control plane host.
-    /// </summary>
+    /// <summary>How long the work on the host took, from opening the SSH connection until the host's last response.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns a one-line summary with <see cref="HostName"/>, <see cref="Source"/> and <see cref="Status"/>.</summary>

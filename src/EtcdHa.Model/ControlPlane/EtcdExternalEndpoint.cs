@@ -1,9 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// One result of comparing the etcd endpoints of a Kubernetes control plane with the topology's members. The object describes either a
-/// configured endpoint, or a member that is missing from the configuration. The object has no <c>Member</c> property, so piping it to
-/// another cmdlet selects the whole cluster instead of one member.
+/// An etcd endpoint in a control plane's configuration, or a member that is missing from it. This type has no <c>Member</c> property, so
+/// piping it to another cmdlet selects the whole cluster.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson
 {
@@ -13,21 +12,16 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     /// <summary>The SSH target that was inspected; null for a file on the workstation.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>
-    /// Where the etcd endpoint is configured: in the API server's manifest, in its running process, or in kubeadm's ClusterConfiguration.
-    /// </summary>
+    /// <summary>Where the endpoint is configured.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>
-    /// The etcd URL that is configured in the Kubernetes control plane. If this object reports an etcd member that is missing from the
-    /// control plane's configuration, the value is that member's client URL.
-    /// </summary>
+    /// <summary>The configured URL, or the client URL of the missing member.</summary>
     public required string Endpoint { get; init; }
 
     /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
     public EtcdMember? EndpointMember { get; init; }
 
-    /// <summary>The result of comparing the control plane's etcd endpoint with the members of the topology.</summary>
+    /// <summary>The result of comparing the endpoint with the topology.</summary>
     public EtcdExternalState State { get; init; }
 
     /// <summary>Returns the endpoint and its state.</summary>

@@ -1,20 +1,16 @@
 namespace EtcdHa;
 
-/// <summary>Specifies where a control plane's list of etcd endpoints was read from, such as the API server's manifest.</summary>
+/// <summary>Where a control plane's etcd endpoints are configured.</summary>
 public enum EtcdExternalSource
 {
-    /// <summary>The etcd endpoints come from the API server's static pod manifest.</summary>
+    /// <summary>The API server's static pod manifest.</summary>
     Manifest,
 
-    /// <summary>
-    /// The etcd endpoints come from the command line of a running API server. They are reported only if they differ from the endpoints in
-    /// the API server's manifest.
-    /// </summary>
+    /// <summary>The command line of a running API server. It is reported only if it differs from the manifest.</summary>
     Process,
 
     /// <summary>
-    /// The etcd endpoints come from kubeadm's ClusterConfiguration. kubeadm uses that configuration to generate the API server's manifest
-    /// when a control plane node joins or is upgraded.
+    /// kubeadm's ClusterConfiguration, from which kubeadm generates the manifest when a control plane node joins or is upgraded.
     /// </summary>
     KubeadmConfig,
 }

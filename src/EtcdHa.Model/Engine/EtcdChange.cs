@@ -15,9 +15,7 @@ public enum EtcdChange
     /// <summary>The file or directory was removed.</summary>
     Removed,
 
-    /// <summary>
-    /// The file or directory was renamed by adding a timestamp to its name. It stays in the same parent directory, and nothing was deleted.
-    /// </summary>
+    /// <summary>The file or directory was renamed in place, with a timestamp. Nothing was deleted.</summary>
     MovedAside,
 
     /// <summary>A systemd unit was restarted.</summary>

@@ -1,28 +1,21 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of
-/// the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in
-/// the exception's <see cref="EtcdHaException.Operation"/> property.
+/// The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the
+/// cmdlet fails, the result is in the exception's <see cref="EtcdHaException.Operation"/>.
 /// </summary>
 public sealed record EtcdOperation : ICompactJson
 {
-    /// <summary>Identifies this execution of the cmdlet in the journals (Get-EtcdRunJournal).</summary>
+    /// <summary>Identifies this run in the journals (Get-EtcdRunJournal).</summary>
     public required string RunId { get; init; }
 
     /// <summary>The cmdlet that ran.</summary>
     public required string Command { get; init; }
 
-    /// <summary>
-    /// The topology, including any changes that the command made to it. When this object is piped to another cmdlet, that cmdlet uses this
-    /// topology.
-    /// </summary>
+    /// <summary>The topology, including any changes that the command made to it.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. When this object is piped to another cmdlet, that cmdlet uses this
-    /// staging folder.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public required string StagingPath { get; init; }
 
     /// <summary>
@@ -42,10 +35,7 @@ public sealed record EtcdOperation : ICompactJson
     /// <summary>Every error that the command reported. The first error is the cause of the failure.</summary>
     public required IReadOnlyList<EtcdOperationError> Errors { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>
-    /// The state of the cluster's members and quorum after the command failed. Null if the command did not fail, or if etcd could not be
-    /// queried.
-    /// </summary>
+    /// <summary>The state of the cluster after a failure; null if the command did not fail or etcd could not be queried.</summary>
     public EtcdQuorum? Quorum { get; init; }
 
     /// <summary>When the command started, in UTC.</summary>

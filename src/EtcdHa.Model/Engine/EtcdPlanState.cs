@@ -22,10 +22,7 @@ public sealed record EtcdPlanState : ICompactJson
     /// <summary>The state of a systemd unit, such as <c>active (running)</c>. Null for a file or directory.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>
-    /// Returns a one-line summary, such as <c>root:root 0600 sha256 1f2e3d4c5b6a</c>. The summary shows the state of a systemd unit, or the
-    /// owner, mode and hash of a path. Null values are omitted.
-    /// </summary>
+    /// <summary>Returns the values that are not null, such as <c>root:root 0600 sha256 1f2e3d4c5b6a</c>.</summary>
     public override string ToString()
     {
         string?[] parts = [Unit, Owner, Mode, Sha256 is null ? null : "sha256 " + Sha256[..Math.Min(12, Sha256.Length)]];

@@ -18,7 +18,7 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The file, directory or systemd unit that this plan step changes.</summary>
+    /// <summary>The file, directory or systemd unit that the step changes.</summary>
     public required string Target { get; init; }
 
     /// <summary>
@@ -27,15 +27,13 @@ public sealed record EtcdPlanStep : ICompactJson
     /// </summary>
     public required EtcdChange Change { get; init; }
 
-    /// <summary>The reason why this plan step is needed, such as <c>absent</c> (a file is missing) or <c>content differs</c>.</summary>
+    /// <summary>Why the step is needed, such as <c>absent</c> or <c>content differs</c>.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>
-    /// The current state of the file, directory or systemd unit that this plan step changes; null if it does not exist yet.
-    /// </summary>
+    /// <summary>The current state of the target; null if it does not exist yet.</summary>
     public EtcdPlanState? Before { get; init; }
 
-    /// <summary>The state that the file, directory or systemd unit will have after this plan step has run.</summary>
+    /// <summary>The state of the target after the step.</summary>
     public required EtcdPlanState After { get; init; }
 
     /// <summary>The systemd unit that the step restarts; null if none.</summary>
@@ -54,8 +52,8 @@ public sealed record EtcdPlanStep : ICompactJson
     public string QuorumEffect { get; init; } = "";
 
     /// <summary>
-    /// A unified diff that shows how this plan step changes a text file, such as a manifest or drop-in. If the step writes a new topology
-    /// file, the value is that file's full text. For all other steps, the value is empty. Keys and certificates are never shown.
+    /// A unified diff of a text file, or the full text of a new topology file; empty for other steps. Keys and certificates are never
+    /// shown.
     /// </summary>
     public string Diff { get; init; } = "";
 

@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>One execution ("run") of a cmdlet on a cluster, as recorded in the journal of a host or of the workstation.</summary>
+/// <summary>One run of a cmdlet, as recorded in the journal of a host or of the workstation.</summary>
 public sealed record EtcdRunJournal : ICompactJson
 {
-    /// <summary>The unique ID of this execution of the cmdlet. It is the same on every host that the cmdlet changed.</summary>
+    /// <summary>The ID of the run, which is the same on every host.</summary>
     public required string RunId { get; init; }
 
     /// <summary>The topology of the cluster; null if unknown.</summary>
@@ -12,10 +12,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The member whose host has this journal; null for the workstation's journal, and for a run on several hosts.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>
-    /// The path of the cluster's staging folder; null if there is no staging folder. If this entry comes from the workstation's journal,
-    /// the journal is stored in this folder.
-    /// </summary>
+    /// <summary>The staging folder, which holds the workstation's journal; null if there is none.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The host that has this journal; null for the workstation's journal, and for a run on several hosts.</summary>
@@ -33,7 +30,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The names of the cluster's members.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The state of this execution of the cmdlet, such as Running, Completed or Interrupted.</summary>
+    /// <summary>The state of the run.</summary>
     public required EtcdRunState State { get; init; }
 
     /// <summary>When the cmdlet started, according to the clock of the machine that has the journal.</summary>
@@ -51,12 +48,10 @@ public sealed record EtcdRunJournal : ICompactJson
     /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>
-    /// Whether the cmdlet is currently running a script on the host. While the script runs, no other cmdlet can take over the host's lock.
-    /// </summary>
+    /// <summary>Whether the cmdlet is running a script on the host. No other cmdlet can take over the lock meanwhile.</summary>
     public bool IsStepRunning { get; init; }
 
-    /// <summary>The steps that the cmdlet started, as recorded in the journal, oldest first.</summary>
+    /// <summary>The steps that the cmdlet started, oldest first.</summary>
     public required IReadOnlyList<EtcdRunJournalStep> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>

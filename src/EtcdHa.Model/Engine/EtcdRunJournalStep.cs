@@ -9,18 +9,13 @@ public sealed record EtcdRunJournalStep : ICompactJson
     /// <summary>The name that the cmdlet used to connect to the host over SSH.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>
-    /// The time at which the cmdlet started this action on the host. The time is taken from the clock of the machine on which the journal
-    /// is stored.
-    /// </summary>
+    /// <summary>When the action started, according to the clock of the machine that has the journal.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>
-    /// The time at which the cmdlet finished this action on the host. Null if the journal has no end time for the action.
-    /// </summary>
+    /// <summary>When the action finished; null if the journal has no end time.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Whether the cmdlet completed this action on the host successfully, according to the journal.</summary>
+    /// <summary>Whether the journal records the action as successful.</summary>
     public bool Succeeded { get; init; }
 
     /// <summary>Returns a summary, such as <c>place files on ubuntu@10.0.0.6</c>.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The outcome of one execution of a cmdlet that changes a cluster.</summary>
+/// <summary>The outcome of a run of a cmdlet that changes a cluster.</summary>
 public enum EtcdRunOutcome
 {
     /// <summary>The command is still in progress.</summary>

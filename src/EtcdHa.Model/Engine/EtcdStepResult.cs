@@ -3,15 +3,13 @@ namespace EtcdHa;
 /// <summary>The result of one step on a host: the action, its target, and the change that was made.</summary>
 public sealed record EtcdStepResult : ICompactJson
 {
-    /// <summary>
-    /// A description of the action on the host, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.
-    /// </summary>
+    /// <summary>The action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
     /// <summary>The path or systemd unit that the action applies to.</summary>
     public required string Target { get; init; }
 
-    /// <summary>What happened to the file, directory or systemd unit on the host, such as Created, Updated or Unchanged.</summary>
+    /// <summary>What happened to the target.</summary>
     public required EtcdChange Change { get; init; }
 
     /// <summary>Why the change was needed, such as <c>absent</c> or <c>content differs</c>; empty if nothing changed.</summary>

@@ -8,8 +8,8 @@ public sealed class EtcdTopologyException(Exception? cause, EtcdError errorId, p
     public EtcdTopologyException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
     /// <summary>
-    /// The name of the member that has the invalid setting. The error message starts with this name. Null if the setting applies to all
-    /// members, or if the message text already names the member.
+    /// The member with the invalid setting, whose name starts the message; null if the setting applies to all members or the text already
+    /// names the member.
     /// </summary>
     public string? Member { get; set; }
 
@@ -104,10 +104,7 @@ public sealed class EtcdLockException(Exception? cause, EtcdError errorId, param
     /// <summary>Creates an error without an inner exception.</summary>
     public EtcdLockException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
-    /// <summary>
-    /// The journal entry of the EtcdHa command that holds the lock and so caused this error. Null if that command has released the lock in
-    /// the meantime.
-    /// </summary>
+    /// <summary>The journal entry of the command that holds the lock; null if it has released the lock in the meantime.</summary>
     public EtcdRunJournal? Holder { get; init; }
 }
 

@@ -4,8 +4,8 @@ using System.Resources;
 namespace EtcdHa;
 
 /// <summary>
-/// The base class of all EtcdHa errors. Each error has two texts in <c>Errors.resx</c>. The message is stored under the error ID, and the
-/// recommended action is stored under the error ID followed by <c>.Action</c>.
+/// The base class of all EtcdHa errors. <c>Errors.resx</c> has each error's message under its ID, and its recommended action under the ID
+/// followed by <c>.Action</c>.
 /// </summary>
 /// <param name="cause">The inner exception, if any.</param>
 /// <param name="errorId">The error ID.</param>
@@ -27,16 +27,10 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// <summary>The diagnosis of the cluster after the error; empty if the state of the cluster did not cause the error.</summary>
     public IReadOnlyList<EtcdFinding> Findings { get; set => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdFinding>();
 
-    /// <summary>
-    /// The member, host, path or value that the error is about. It becomes the TargetObject of PowerShell's ErrorRecord. The default is the
-    /// first value that is inserted into the error message.
-    /// </summary>
+    /// <summary>The member, host, path or value that becomes the ErrorRecord's TargetObject. The default is the first argument.</summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
-    /// <summary>
-    /// The result of the cluster operation that failed with this error, including the operation's steps and all its errors. Null if the
-    /// error did not occur while a cmdlet was changing a cluster.
-    /// </summary>
+    /// <summary>The operation that failed with this error; null if no cmdlet was changing a cluster.</summary>
     public EtcdOperation? Operation { get; set; }
 
     private static string Format(string key, object?[] arguments)

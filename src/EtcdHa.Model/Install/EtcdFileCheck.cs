@@ -1,11 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The result of checking one file or directory on a host. The kubeadm HA etcd guide lists the files that each host should have.
-/// </summary>
+/// <summary>The result of checking one file or directory on a host against the kubeadm guide's list.</summary>
 public sealed record EtcdFileCheck : EtcdMemberResult
 {
-    /// <summary>The SSH target of the host on which the file was checked.</summary>
+    /// <summary>The SSH target of the host.</summary>
     public required string HostName { get; init; }
 
     /// <summary>The path of the checked file or directory on the host.</summary>
@@ -17,7 +15,7 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>Whether the file passed all checks.</summary>
     public required bool Passed { get; init; }
 
-    /// <summary>Descriptions of the problems that were found with the checked file; empty if the file passed all checks.</summary>
+    /// <summary>The problems with the file; empty if it passed.</summary>
     public IReadOnlyList<string> Findings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The owner and group of the checked file, such as <c>root:root</c>; null if the file is missing.</summary>
@@ -32,8 +30,6 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>The time at which the certificate expires, in UTC; null if the checked file is not a certificate.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
-    /// <summary>
-    /// Returns the member name and the path of the checked file, followed by the file's problems or the word <c>passed</c>.
-    /// </summary>
+    /// <summary>Returns the member name, the path, and the problems or <c>passed</c>.</summary>
     public override string ToString() => $"{Member}: {Path}: {(Passed ? "passed" : string.Join(", ", Findings))}";
 }

@@ -6,10 +6,7 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The path of the systemd drop-in file that defines how the kubelet is started.</summary>
     public required string DropInPath { get; init; }
 
-    /// <summary>
-    /// The KubeletConfiguration file that the kubelet's systemd drop-in points to; null if the kubelet is configured with command-line
-    /// flags only.
-    /// </summary>
+    /// <summary>The KubeletConfiguration file that the drop-in points to; null if the kubelet uses only flags.</summary>
     public required string? ConfigPath { get; init; }
 
     /// <summary>The path of the folder in which the kubelet looks for static pod manifests.</summary>
@@ -24,10 +21,7 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The container runtime that listens on <see cref="ContainerRuntimeEndpoint"/>; null if none was found.</summary>
     public EtcdContainerRuntime? ContainerRuntime { get; init; }
 
-    /// <summary>
-    /// The <c>unix://</c> URL of the container runtime socket that the kubelet is configured with. Null if no socket is configured, as when
-    /// the kubelet uses dockershim.
-    /// </summary>
+    /// <summary>The <c>unix://</c> URL of the container runtime socket; null if none is configured, as with dockershim.</summary>
     public string? ContainerRuntimeEndpoint { get; init; }
 
     /// <summary>The kubelet's cgroup driver: <c>systemd</c> or <c>cgroupfs</c>.</summary>

@@ -3,9 +3,7 @@ namespace EtcdHa;
 /// <summary>One member's static pod manifest in the staging folder.</summary>
 public sealed record EtcdStaticPodManifest : EtcdMemberResult
 {
-    /// <summary>
-    /// The absolute path of the member's static pod manifest in the staging folder: <c>&lt;staging&gt;/&lt;member&gt;/etcd.yaml</c>.
-    /// </summary>
+    /// <summary>The absolute path of the file: <c>&lt;staging&gt;/&lt;member&gt;/etcd.yaml</c>.</summary>
     public required string Path { get; init; }
 
     /// <summary>The etcd image in the manifest.</summary>
@@ -17,6 +15,6 @@ public sealed record EtcdStaticPodManifest : EtcdMemberResult
     /// <summary>The text of the static pod manifest.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Indicates whether the manifest file in the staging folder was written or was already up to date.</summary>
+    /// <summary>Whether the file was written or was already up to date.</summary>
     public required EtcdChange Status { get; init; }
 }

@@ -1,12 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The result of comparing one member's data with the other members' data. The comparison uses each member's hash of all its etcd keys at
-/// the same revision.
-/// </summary>
+/// <summary>The result of comparing the hash of one member's keys with the other members' hashes at the same revision.</summary>
 public sealed record EtcdDataComparison : ICompactJson
 {
-    /// <summary>The topology of the cluster whose members' data was compared.</summary>
+    /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>The member whose data was compared; null if the member is in etcd's member list but not in the topology.</summary>
@@ -15,7 +12,7 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>The member's name in etcd's member list.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The result of comparing this member's data with the data of the other members.</summary>
+    /// <summary>The result of the comparison.</summary>
     public required EtcdDataState State { get; init; }
 
     /// <summary>
@@ -23,21 +20,16 @@ public sealed record EtcdDataComparison : ICompactJson
     /// </summary>
     public uint? Hash { get; init; }
 
-    /// <summary>The etcd revision at which the member's keys were hashed. All members are hashed at the same revision.</summary>
+    /// <summary>The revision at which the keys of all members were hashed.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>
-    /// The revision up to which the member has compacted its history. The data hashes of two members can be compared only if both members
-    /// have compacted up to the same revision.
-    /// </summary>
+    /// <summary>The revision up to which the member has compacted. Two hashes are comparable only if this revision is the same.</summary>
     public long? CompactRevision { get; init; }
 
-    /// <summary>
-    /// The reason why this member's data could not be compared with the other members' data; empty if the comparison was made.
-    /// </summary>
+    /// <summary>Why the data could not be compared; empty if it was compared.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>A text that says whether this member's data matches the data of the other members, and what to do if it does not.</summary>
+    /// <summary>The result as text, with what to do if the data differs.</summary>
     public string Finding => State switch
     {
         EtcdDataState.Consistent => "the data matches",
@@ -46,6 +38,6 @@ public sealed record EtcdDataComparison : ICompactJson
         _ => $"not compared: {Reason}",
     };
 
-    /// <summary>Returns the member name and the result of comparing the member's data with the other members' data.</summary>
+    /// <summary>Returns the member name and the state.</summary>
     public override string ToString() => $"{Name}: {State}";
 }

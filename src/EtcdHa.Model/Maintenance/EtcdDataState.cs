@@ -6,10 +6,7 @@ public enum EtcdDataState
     /// <summary>The member has the same data as all or most of the other members.</summary>
     Consistent,
 
-    /// <summary>
-    /// The member's data could not be compared with the other members' data. Either the member did not respond, or the members reported
-    /// different compact revisions on every attempt.
-    /// </summary>
+    /// <summary>The member did not respond, or the members reported different compact revisions on every attempt.</summary>
     Unknown,
 
     /// <summary>The members have different data, and the correct data is unknown because no majority of the members agrees.</summary>

@@ -7,8 +7,7 @@ public sealed record EtcdMeasurement : EtcdMemberResult
     public required EtcdMetric Metric { get; init; }
 
     /// <summary>
-    /// For a round-trip time metric, the other member to which the time was measured. Empty for all other metrics. The value is normally
-    /// that member's name. If EtcdHa did not read that member's metrics, the value is the member's ID instead.
+    /// The member to which a round-trip time was measured: its name, or its ID if its metrics were not read. Empty for other metrics.
     /// </summary>
     public string Peer { get; init; } = "";
 

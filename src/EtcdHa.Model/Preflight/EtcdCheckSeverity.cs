@@ -13,8 +13,7 @@ public enum EtcdCheckSeverity
     Information,
 
     /// <summary>
-    /// The preflight check found a problem that does not prevent installing the cluster. The problem may cause trouble later, or a later
-    /// installation step has to fix it.
+    /// The problem does not prevent an installation. It may cause trouble later, or a later installation step has to fix it.
     /// </summary>
     Warning,
 

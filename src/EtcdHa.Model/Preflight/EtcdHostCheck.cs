@@ -10,8 +10,7 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public required EtcdHostCheckKind Check { get; init; }
 
     /// <summary>
-    /// The item that the preflight check examined. This is a path, a port (<c>2379</c>), or another member and its port
-    /// (<c>infra1:2380</c>). The value is empty for checks that produce only one result per host.
+    /// The checked path, port (<c>2379</c>), or member and port (<c>infra1:2380</c>); empty for a check with one result per host.
     /// </summary>
     public string Target { get; init; } = "";
 
@@ -33,10 +32,7 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     /// </summary>
     public object? Value { get; init; }
 
-    /// <summary>
-    /// Whether the problem that this preflight check found will be fixed automatically when the cluster is installed. The installation
-    /// fixes such a problem by replacing the files that differ from the desired state.
-    /// </summary>
+    /// <summary>Whether the installation fixes the problem, by replacing the files that differ from the desired state.</summary>
     public bool IsFixedByInstall { get; init; }
 
     /// <summary>The ID of the error that the installation would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>

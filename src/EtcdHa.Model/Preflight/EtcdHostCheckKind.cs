@@ -92,9 +92,6 @@ public enum EtcdHostCheckKind
     /// </summary>
     ManifestFolder,
 
-    /// <summary>
-    /// Not a check, but a summary of all preflight checks that passed on one host. The Value property of the summary contains the number of
-    /// those checks.
-    /// </summary>
+    /// <summary>Not a check, but a summary of those that passed on one host. Its Value is their number.</summary>
     Summary,
 }

@@ -23,22 +23,15 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// </summary>
     public long? RestoredRevision { get; init; }
 
-    /// <summary>
-    /// The Raft index of the last log entry that the restored data contains. The index refers to the cluster's log before the restore.
-    /// </summary>
+    /// <summary>The index of the last entry of the old cluster's Raft log that the restored data contains.</summary>
     public ulong? RestoredIndex { get; init; }
 
-    /// <summary>
-    /// The Raft term of the last log entry that the restored data contains. <see cref="RestoredIndex"/> is the index of that entry. Null
-    /// for etcd 3.4, or if the term is unknown.
-    /// </summary>
+    /// <summary>The Raft term of the entry at <see cref="RestoredIndex"/>; null for etcd 3.4, or if unknown.</summary>
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that is known to have existed before the cluster was restored. The value is the highest revision in the
-    /// restored data and in the old data directories of all reachable hosts. An unreachable host may have had a higher revision. If this
-    /// value exceeds RestoredRevision, the restored cluster lacks some writes. Those writes exist only in the old data directories, which
-    /// were renamed during the restore.
+    /// The highest revision in the restored data and in the old data directories of the reachable hosts. An unreachable host may have had a
+    /// higher one. Writes after RestoredRevision exist only in the old data directories, which the restore renamed.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 

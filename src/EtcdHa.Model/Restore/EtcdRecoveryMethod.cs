@@ -3,10 +3,7 @@ namespace EtcdHa;
 /// <summary>A method of recovering a cluster. The values are listed from the least to the most data loss.</summary>
 public enum EtcdRecoveryMethod
 {
-    /// <summary>
-    /// Recover the cluster by starting the members' hosts, kubelets and etcd processes again. This method applies if the members' data may
-    /// still be intact.
-    /// </summary>
+    /// <summary>Start the members' hosts, kubelets and etcd processes again, if their data may still be intact.</summary>
     Start,
 
     /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>

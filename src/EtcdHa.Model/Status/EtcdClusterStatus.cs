@@ -6,10 +6,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public EtcdTopology Topology => Quorum.Topology;
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. When you pipe this object to another cmdlet, the value binds to
-    /// -StagingPath.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The name of the topology, or the member names if the topology has no name.</summary>

@@ -1,17 +1,14 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The output format of a health report that imitates <c>etcdctl endpoint health</c> (API version 3). The values correspond to etcdctl's
-/// <c>--write-out</c> option.
-/// </summary>
+/// <summary>The format of an <c>etcdctl endpoint health</c> report, as etcdctl's <c>--write-out</c> selects it.</summary>
 public enum EtcdHealthOutput
 {
-    /// <summary>The health report has one sentence per endpoint.</summary>
+    /// <summary>One sentence per endpoint.</summary>
     Simple,
 
-    /// <summary>The health report is one line of JSON.</summary>
+    /// <summary>One line of JSON.</summary>
     Json,
 
-    /// <summary>The health report is a table with ASCII borders.</summary>
+    /// <summary>A table with ASCII borders.</summary>
     Table,
 }

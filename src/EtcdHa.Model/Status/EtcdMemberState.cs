@@ -1,9 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>
-/// The state of an etcd member, such as healthy, stopped or down. For each state that indicates a problem, EtcdHa has a cmdlet that fixes
-/// the problem.
-/// </summary>
+/// <summary>The state of a member. For each problem state, EtcdHa has a cmdlet that fixes it.</summary>
 public enum EtcdMemberState
 {
     /// <summary>The member could not be queried.</summary>
@@ -12,10 +9,7 @@ public enum EtcdMemberState
     /// <summary>The member is a voting member and answers linearizable reads.</summary>
     Healthy,
 
-    /// <summary>
-    /// The member has not finished joining the cluster. It is a learner that is still copying the cluster's data, or that has not yet been
-    /// promoted to a voter.
-    /// </summary>
+    /// <summary>The member is a learner that is still copying the data, or that has not been promoted yet.</summary>
     CatchingUp,
 
     /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>

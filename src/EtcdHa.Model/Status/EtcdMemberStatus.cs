@@ -6,10 +6,7 @@ public sealed record EtcdMemberStatus : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>
-    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
-    /// -StagingPath.
-    /// </summary>
+    /// <summary>The absolute path of the staging folder.</summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The matching member of the topology; null if the member is not in the topology.</summary>
@@ -55,14 +52,11 @@ public sealed record EtcdMemberStatus : ICompactJson
     public string ContainerId { get; init; } = "";
 
     /// <summary>
-    /// Indicates which member and cluster the etcd data on this member's host belongs to; null if the host could not be inspected. EtcdHa
-    /// determines this by comparing the member ID and cluster ID in the data directory with the IDs in the running cluster.
+    /// The owner of the data directory, according to the IDs in the running cluster; null if the host could not be inspected.
     /// </summary>
     public EtcdDataOwner? Data { get; init; }
 
-    /// <summary>
-    /// Explains why the member is in its current <see cref="State"/>; empty if the member is healthy and can restart safely.
-    /// </summary>
+    /// <summary>The reason for the <see cref="State"/>; empty if the member is healthy and can restart safely.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>The problems that the diagnosis found for this member. Only Get-EtcdMember fills this property.</summary>

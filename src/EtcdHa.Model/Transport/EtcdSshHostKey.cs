@@ -9,10 +9,7 @@ public enum EtcdSshHostKeyStatus
     /// </summary>
     Known,
 
-    /// <summary>
-    /// The host key is unknown: known_hosts lists no key of the same type for the host. For an SSH host certificate, this status means that
-    /// known_hosts does not trust the certificate's CA for the host.
-    /// </summary>
+    /// <summary>known_hosts lists no key of this type for the host, or does not trust the host certificate's CA for it.</summary>
     Unknown,
 
     /// <summary>The host key has changed: known_hosts lists a different key of the same type for the host.</summary>
@@ -21,10 +18,7 @@ public enum EtcdSshHostKeyStatus
     /// <summary>known_hosts marks the key, or the CA of the host certificate, as revoked.</summary>
     Revoked,
 
-    /// <summary>
-    /// The host presented an SSH host certificate that is from a trusted CA but is invalid. <see cref="EtcdSshHostKey.Problem"/> gives the
-    /// reason.
-    /// </summary>
+    /// <summary>The host certificate is from a trusted CA, but is invalid. See <see cref="EtcdSshHostKey.Problem"/>.</summary>
     Invalid,
 }
 
@@ -40,10 +34,7 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// <summary>The SSH port of the host that presented the key.</summary>
     public required int Port { get; init; }
 
-    /// <summary>
-    /// The type of the SSH host key, such as <c>ssh-ed25519</c>. If the host presented an SSH certificate, this is the certificate type,
-    /// such as <c>ssh-ed25519-cert-v01@openssh.com</c>.
-    /// </summary>
+    /// <summary>The key or certificate type, such as <c>ssh-ed25519</c> or <c>ssh-ed25519-cert-v01@openssh.com</c>.</summary>
     public required string Type { get; init; }
 
     /// <summary>
@@ -55,10 +46,7 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// <summary>The result of checking the key against known_hosts.</summary>
     public required EtcdSshHostKeyStatus Status { get; init; }
 
-    /// <summary>
-    /// The location of the known_hosts entry that trusts, contradicts or revokes this host key, as <c>file:line</c>. Null if there is no
-    /// such entry.
-    /// </summary>
+    /// <summary>The known_hosts entry that trusts, contradicts or revokes the key, as <c>file:line</c>; null if there is none.</summary>
     public string? KnownHostsLocation { get; init; }
 
     /// <summary>
@@ -67,31 +55,19 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// </summary>
     public required string KnownHostsLine { get; init; }
 
-    /// <summary>
-    /// The fingerprint (<c>SHA256:…</c>) of the CA that signed the SSH host certificate; null if the host presented a key without a
-    /// certificate.
-    /// </summary>
+    /// <summary>The fingerprint (<c>SHA256:…</c>) of the CA that signed the host certificate; null without a certificate.</summary>
     public string? CaFingerprint { get; init; }
 
-    /// <summary>
-    /// The host name patterns for which the SSH host certificate is valid; null if the host presented a key without a certificate.
-    /// </summary>
+    /// <summary>The host name patterns for which the certificate is valid; null without a certificate.</summary>
     public IReadOnlyList<string>? Principals { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>
-    /// The time at which the SSH host certificate becomes valid. Null if the certificate has no start time, or if the host presented no
-    /// certificate.
-    /// </summary>
+    /// <summary>When the certificate becomes valid; null if it has no start time, or without a certificate.</summary>
     public DateTimeOffset? ValidAfter { get; init; }
 
-    /// <summary>
-    /// The time at which the SSH host certificate expires. Null if the certificate never expires, or if the host presented no certificate.
-    /// </summary>
+    /// <summary>When the certificate expires; null if it never expires, or without a certificate.</summary>
     public DateTimeOffset? ValidBefore { get; init; }
 
-    /// <summary>
-    /// The reason why the SSH host certificate is invalid. Null if the certificate is valid, or if the host presented no certificate.
-    /// </summary>
+    /// <summary>Why the certificate is invalid; null if it is valid, or without a certificate.</summary>
     public string? Problem { get; init; }
 
     /// <summary>Returns the host, key type and fingerprint.</summary>

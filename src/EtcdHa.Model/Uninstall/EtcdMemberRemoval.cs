@@ -6,8 +6,6 @@ public sealed record EtcdMemberRemoval : EtcdHostResult
     /// <summary>Whether etcd was running before the uninstallation.</summary>
     public required bool WasRunning { get; init; }
 
-    /// <summary>
-    /// Describes how uninstalling the member affected the quorum, including how many members stay healthy; empty if there was no effect.
-    /// </summary>
+    /// <summary>The effect on the quorum, with the number of members that stay healthy; empty if there was none.</summary>
     public string QuorumEffect { get; init; } = "";
 }

@@ -10,28 +10,20 @@ namespace EtcdHa.Async;
 /// </summary>
 public abstract class AsyncCmdlet : PSCmdlet, IDisposable
 {
-    // The two CancellationTokenSource fields below are never disposed, because the Ctrl+C handler may still use them while the cmdlet ends.
-    // They have no timer or wait handle, so nothing leaks.
+    // Never disposed, because the Ctrl+C handler may still use them while the cmdlet ends. They have no timer or wait handle to leak.
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _work = new();
 
-    /// <summary>
-    /// Runs <c>ProcessRecordAsync</c>. A derived cmdlet that only collects pipeline input can override this method without calling the base
-    /// method.
-    /// </summary>
+    /// <summary>Runs <c>ProcessRecordAsync</c>. An override that only collects input need not call this method.</summary>
     protected override void ProcessRecord() => Run(ProcessRecordAsync);
 
     /// <summary>Runs <c>EndProcessingAsync</c>.</summary>
     protected override void EndProcessing() => Run(EndProcessingAsync);
 
-    /// <summary>
-    /// Cancels the cmdlet's asynchronous code, and returns without waiting for that code to end. PowerShell calls this method on another
-    /// thread after Ctrl+C.
-    /// </summary>
+    /// <summary>Cancels the work without waiting for it. PowerShell calls this method on another thread after Ctrl+C.</summary>
     protected override void StopProcessing()
     {
-        // Mark the cmdlet as stopped first, and only then cancel its asynchronous code. In the opposite order, the cancellation would be
-        // reported as a failure.
+        // Mark the cmdlet as stopped first. Otherwise, the cancellation would be reported as a failure.
         _stop.Cancel();
 
         // Cancel asynchronously, so that a hanging cancellation callback cannot block Ctrl+C.
@@ -45,7 +37,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Cancels the cmdlet's asynchronous code. This method may be called more than once.</summary>
+    /// <summary>Cancels the work. May be called more than once.</summary>
     protected virtual void Dispose(bool disposing) => _ = _work.CancelAsync();
 
     /// <summary>Runs for each input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
@@ -55,8 +47,8 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private protected virtual Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set. Check this property before an action that does not call ShouldProcess. Read this
-    /// property only on PowerShell's pipeline thread.
+    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set, for an action that does not call ShouldProcess. Read it only on the pipeline
+    /// thread.
     /// </summary>
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
@@ -64,8 +56,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Lets the cmdlet keep an output object, to write it later. Called on any thread.</summary>
     internal virtual bool TryHold(object? output) => false;
 
-    // Prompts the user for a secret. Returns null if the PowerShell session is not interactive. In such a session, Host.UI is null or the
-    // prompt throws an exception, and this method handles both cases.
+    // Returns null if the session is not interactive.
     internal SecureString? PromptForSecret(string question)
     {
         try

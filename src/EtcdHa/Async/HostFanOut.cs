@@ -3,15 +3,13 @@ using EtcdHa.Errors;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Runs a callback for many hosts in parallel, and writes the results to the pipeline in the order in which the hosts were given. If the
-/// callback fails for a host, a non-terminating error names that host, and the other hosts are still processed.
+/// Works on many hosts in parallel, and writes the results in host order. A host that fails gets a non-terminating error, and the other
+/// hosts continue.
 /// </summary>
 internal static class HostFanOut
 {
-    /// <summary>The default value of -ThrottleLimit.</summary>
     public const int DefaultThrottleLimit = 16;
 
-    /// <summary>Calls <paramref name="work"/> for all items in parallel, and waits until every call has finished.</summary>
     public static async Task RunAsync<T>(
         IPipeline pipeline,
         string activity,
@@ -42,8 +40,7 @@ internal static class HostFanOut
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // If the user did not cancel the command, the cancellation came from an internal timeout. Report that timeout as an
-                    // error for this host.
+                    // The user did not cancel the command, so a cancellation comes from an internal timeout.
                     bool isTimeout = e is OperationCanceledException && !token.IsCancellationRequested;
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)

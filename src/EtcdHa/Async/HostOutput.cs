@@ -2,11 +2,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Async;
 
-/// <summary>Receives everything that a cmdlet outputs while it works on one host: result objects, log messages and progress.</summary>
+/// <summary>Receives the results, messages and progress of the work on one host.</summary>
 /// <param name="write">Writes a result object to the pipeline, either immediately or after the results of all earlier hosts.</param>
 internal sealed class HostOutput(IPipeline pipeline, IProgress<string> progress, Action<object> write)
 {
-    /// <summary>The log for this host. Each verbose message is also shown as the host's progress text.</summary>
+    /// <summary>Each verbose message is also shown as the host's progress text.</summary>
     public OperationLog Log { get; } = new(
         text =>
         {

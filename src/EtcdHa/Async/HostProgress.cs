@@ -1,16 +1,15 @@
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Shows the progress of a command that works on many hosts: one overall progress bar, and one progress bar for each active host. A host's
-/// progress bar is updated at most ten times per second, but the update that completes the bar is never skipped.
+/// One overall progress bar, and one for each active host. A host's bar is updated at most ten times per second, but its completion is
+/// never skipped.
 /// </summary>
 /// <param name="count">The expected number of hosts. The command may work on more hosts than this.</param>
 internal sealed class HostProgress(IPipeline pipeline, string activity, int count, TimeProvider clock, string unit = "hosts")
 {
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // The ID of the overall progress bar, chosen arbitrarily so that other commands are unlikely to use it. The hosts' progress bars use
-    // the IDs that follow.
+    // An arbitrary ID that other commands are unlikely to use. The hosts' bars use the IDs that follow.
     private const int ParentId = 0x45544344;
 
     private readonly object _lock = new();
@@ -51,8 +50,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    // Writes the overall progress bar, which counts the finished hosts. The total number of hosts is raised if the cmdlet works on more
-    // hosts than expected. For example, a cmdlet that removes one member also inspects the hosts of the other members.
+    // The total can grow. For example, a cmdlet that removes one member also inspects the other members' hosts.
     private void WriteParent()
     {
         int all = Math.Max(count, _started);

@@ -8,23 +8,17 @@ using EtcdHa.Paths;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Runs a cmdlet's asynchronous code on the thread pool. Every PowerShell call that this code makes is forwarded, in order, to the pipeline
-/// thread, because PowerShell allows these calls only on that thread.
+/// The core of this folder, which connects asynchronous code to PowerShell. It runs a cmdlet's work on the thread pool, and forwards each
+/// PowerShell call in order to the pipeline thread, the only thread on which PowerShell allows it.
 /// </summary>
-/// <param name="work">The token source that is cancelled whenever the asynchronous code must stop.</param>
-/// <param name="stop">The token that Ctrl+C cancels. The asynchronous code never receives this token, so its cancellation callbacks cannot
-/// delay the response to Ctrl+C.</param>
+/// <param name="work">Cancelled whenever the work must stop.</param>
+/// <param name="stop">Cancelled by Ctrl+C. The work never receives this token, so its callbacks cannot delay the response.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
-    /// <summary>
-    /// How long a cmdlet's asynchronous code may keep running after Ctrl+C. The PowerShell prompt must return within 2 s.
-    /// </summary>
+    /// <summary>How long the work may keep running after Ctrl+C. The prompt must return within 2 s.</summary>
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>
-    /// How long a cmdlet's asynchronous code may take to clean up after the pipeline has ended early, for example because of an error or
-    /// Select-Object -First.
-    /// </summary>
+    /// <summary>How long the work may clean up after the pipeline has ended early, as with Select-Object -First.</summary>
     public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a cmdlet may run without reporting progress before a generic progress bar is shown.</summary>
@@ -32,20 +26,18 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private const int WaitActivityId = 0x45544343;
 
-    // The queue of PowerShell calls for the pipeline thread. A null item means that the cmdlet's asynchronous code has ended. The queue is
-    // never disposed, because code that ignored its cancellation may still add to it.
+    // A null item means that the work has ended. Never disposed, because work that ignored its cancellation may still add to it.
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
     private readonly long _start = Stopwatch.GetTimestamp();
     private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
-    /// <summary>Runs a cmdlet's asynchronous code and waits until it ends. Call this method on the pipeline thread.</summary>
+    /// <summary>Runs the work and waits until it ends. Call this method on the pipeline thread.</summary>
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
     public void Run(Func<IPipeline, CancellationToken, Task> asyncWork)
     {
-        // Use Task.Run, so that the cmdlet's asynchronous code does not inherit the pipeline thread's SynchronizationContext or task
-        // scheduler.
+        // Task.Run keeps the work from inheriting the pipeline thread's SynchronizationContext or task scheduler.
         Task task = Task.Run(() => asyncWork(this, work.Token), CancellationToken.None);
         _ = task.ContinueWith(
             _ => _calls.Add(null), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -131,8 +123,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
 
-    // Waits until the cmdlet's asynchronous code requests its next PowerShell call, such as WriteObject. During a long wait, shows a
-    // generic progress bar, unless the cmdlet already shows its own progress bar.
+    // During a long wait, shows a generic progress bar unless the cmdlet has its own.
     private Action? NextCall()
     {
         Action? call;
@@ -160,11 +151,9 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private Task<T> InvokeOnPipelineThread<T>(Func<T> question)
     {
-        // Run continuations asynchronously. Without this option, the code that awaits this task would resume on PowerShell's pipeline
-        // thread.
+        // Without this option, the awaiting code would resume on the pipeline thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // If the cmdlet is cancelled, also cancel the task that waits for the result of the queued PowerShell call. The pipeline thread no
-        // longer runs queued calls after a cancellation, so the task would otherwise never complete.
+        // Queued calls no longer run after a cancellation, so the task would otherwise never complete.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {
@@ -185,12 +174,10 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         return answer.Task;
     }
 
-    // Cancels the cmdlet's asynchronous task and gives it time to clean up. If the task does not stop in time, it is left running, and its
-    // exceptions and PowerShell calls are ignored.
+    // A task that does not stop in time is left running, and its exceptions and PowerShell calls are ignored.
     private void EndEarly(Task task)
     {
-        // Cancel asynchronously, so that a hanging cancellation callback, such as a socket that does not close, cannot block the pipeline
-        // thread.
+        // Cancel asynchronously, so that a hanging callback, such as a socket that does not close, cannot block the pipeline thread.
         _ = work.CancelAsync();
         Task ended = task.ContinueWith(
             t => _ = t.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -218,8 +205,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             }
             catch (PipelineStoppedException)
             {
-                // The pipeline was stopped and accepts no more calls, so leave the remaining progress bars open. PowerShell clears them
-                // itself.
+                // A stopped pipeline accepts no more calls, and PowerShell clears the remaining bars itself.
                 break;
             }
         }
@@ -247,8 +233,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // The cmdlet's work was cancelled, but not by the user, so the cause is an internal timeout. Report the timeout as an error, so
-            // that the cmdlet does not appear to have succeeded.
+            // The user did not cancel, so this is an internal timeout. The cmdlet must not appear to have succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

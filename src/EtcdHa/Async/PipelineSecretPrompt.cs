@@ -6,7 +6,6 @@ namespace EtcdHa.Async;
 /// <summary>Prompts the PowerShell user for the passphrases of SSH private keys. Only one prompt is shown at a time.</summary>
 internal sealed class PipelineSecretPrompt(IPipeline pipeline) : ISshSecretPrompt
 {
-    /// <inheritdoc/>
     public Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken) =>
         pipeline.PromptForSecretAsync(isRepeated ? $"Wrong passphrase. Passphrase of {keyPath}" : $"Passphrase of {keyPath}")
             .WaitAsync(cancellationToken);

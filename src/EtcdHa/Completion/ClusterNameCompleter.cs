@@ -3,9 +3,7 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>
-/// Provides tab completion for a cluster name. The name comes from the topology that the user has specified on the command line.
-/// </summary>
+/// <summary>Completes a cluster name from the topology on the command line.</summary>
 public sealed class ClusterNameCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

@@ -7,15 +7,11 @@ namespace EtcdHa.Completion;
 public sealed class CsvCellAttribute : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Whether the CSV cell holds <c>name=value</c> pairs separated by semicolons. If true, the cell is split only at semicolons that are
-    /// followed by <c>name=</c>, so a value may contain a semicolon.
+    /// Whether the cell holds <c>name=value</c> pairs. It is then split only before <c>name=</c>, so a value may contain a semicolon.
     /// </summary>
     public bool OfPairs { get; set; }
 
-    /// <summary>
-    /// Splits a CSV cell at its semicolons. Returns null for a blank cell, a string for one value, and an array for several values. Input
-    /// that is not a string is returned unchanged.
-    /// </summary>
+    /// <summary>Returns null for a blank cell, a string for one value, and an array for several. Other input is unchanged.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is not string text ? inputData
             : Regex.Split(text, OfPairs ? @";(?=\s*-*[\w.-]+=)" : ";").Select(v => v.Trim()).Where(v => v.Length > 0).ToArray() switch

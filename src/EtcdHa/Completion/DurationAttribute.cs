@@ -3,20 +3,15 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Marks a cmdlet parameter that specifies a timeout or a pause. The parameter accepts a <see cref="TimeSpan"/>, a duration such as
-/// <c>90s</c> or <c>5m</c>, or a number of seconds.
+/// Lets a timeout or pause parameter accept a <see cref="TimeSpan"/>, a duration such as <c>90s</c> or <c>5m</c>, or a number of seconds.
 /// </summary>
-/// <param name="minimumSeconds">The shortest allowed duration.</param>
-/// <param name="maximumSeconds">The longest allowed duration.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class DurationAttribute(int minimumSeconds = int.MinValue, int maximumSeconds = int.MaxValue)
     : DurationTransformationAttribute
 {
     private protected override bool BareIsSeconds => true;
 
-    /// <summary>
-    /// Converts a cmdlet parameter's value to a <see cref="TimeSpan"/>, and checks that the duration is in the allowed range.
-    /// </summary>
+    /// <summary>Converts the value to a <see cref="TimeSpan"/>, and checks its range.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is not a duration, or is out of range.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {

@@ -11,13 +11,10 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public class DurationTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Whether a duration that is given as a number without a unit, such as 30, is read as seconds.</summary>
+    /// <summary>Whether a number without a unit is read as seconds.</summary>
     private protected virtual bool BareIsSeconds => false;
 
-    /// <summary>
-    /// Converts a parameter's argument to a TimeSpan. The argument can be a kubeadm duration, such as <c>1h30m</c>, or text in the .NET
-    /// format <c>d.hh:mm:ss</c>. An argument that is already a TimeSpan is returned unchanged.
-    /// </summary>
+    /// <summary>Converts a kubeadm duration, such as <c>1h30m</c>, or text in the .NET format <c>d.hh:mm:ss</c> to a TimeSpan.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is a number without a unit, or is not a duration.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {

@@ -22,7 +22,7 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
 
     private static IEnumerable<object?> Arguments(object? item) => item.Unwrapped() switch
     {
-        // Convert an object with Name and Value properties, such as one from ConvertFrom-Json, to an etcd argument.
+        // An object with Name and Value properties, such as one from ConvertFrom-Json.
         PSCustomObject when item is PSObject { Properties: var row } && row["Name"] is { Value: string name }
             => [new EtcdNameValue(name, Text(row["Value"]?.Value))],
         string text => [new EtcdNameValue(text.TrimStart('-') + (text.Contains('=', StringComparison.Ordinal) ? "" : "=true"))],
@@ -30,7 +30,7 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
         var other => [other],
     };
 
-    // Formats a value as an etcd argument. Booleans are written in lower case, as Go writes them.
+    // Booleans are written in lower case, as Go writes them.
     internal static string Text(object? value) => value.Unwrapped() switch
     {
         null => throw new ArgumentTransformationMetadataException("An entry of the hashtable is $null. Specify a value for every entry."),

@@ -4,9 +4,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>
-/// Provides tab completion for extra etcd arguments. It offers the flag names of the newest etcd version, each followed by <c>=</c>.
-/// </summary>
+/// <summary>Completes the flag names of the newest etcd version, each followed by <c>=</c>.</summary>
 public sealed class EtcdFlagCompleter : ValueCompleter
 {
     private protected override string Typed(string word) => word.TrimStart('-');

@@ -8,9 +8,8 @@ namespace EtcdHa.Completion;
 public sealed class EtcdVariableTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Converts a hashtable to a list of environment variables, one for each entry of the hashtable. A hashtable with a <c>Name</c> key is
-    /// an exception, because it describes a single variable. Such a hashtable, and any input that is not a hashtable, is returned unchanged
-    /// so that PowerShell can convert it.
+    /// Converts each hashtable entry to a variable. A hashtable with a <c>Name</c> key describes a single variable, and is left for
+    /// PowerShell to convert, like any other input.
     /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is IDictionary map && !map.Contains(nameof(EtcdEnvironmentVariable.Name))

@@ -29,9 +29,7 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         return inputData;
     }
 
-    /// <summary>
-    /// Converts a hashtable of KubeletConfiguration fields to the JSON text that a topology stores. Returns null if there are no fields.
-    /// </summary>
+    /// <summary>Returns the JSON text that a topology stores; null if there are no fields.</summary>
     internal static string? Text(IDictionary? fields) => fields is null or { Count: 0 } ? null : Node(fields)!.ToJsonString();
 
     private static JsonNode? Node(object? value) => value.Unwrapped() switch

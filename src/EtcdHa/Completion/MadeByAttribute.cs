@@ -4,25 +4,18 @@ using System.Reflection;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets a parameter accept a hashtable, such as <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>. The attribute names a cmdlet, such as
-/// New-EtcdMember. That cmdlet is called with the hashtable's entries as arguments, and its output becomes the parameter's value.
+/// Lets a parameter accept a hashtable, such as <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>. The given cmdlet is called with the
+/// entries as arguments, and its output becomes the value.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
-    /// <summary>
-    /// Converts each hashtable in a parameter's value to an object. To create the object, this method calls the cmdlet given to the
-    /// attribute's constructor, such as New-EtcdMember. The hashtable's entries become the arguments of that cmdlet. Values that are not
-    /// hashtables are left for PowerShell to convert.
-    /// </summary>
+    /// <summary>Converts each hashtable, and leaves other values for PowerShell to convert.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The called cmdlet rejects the hashtable's entries.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>
-    /// Runs the given cmdlet and returns its output. The cmdlet receives the entries of <paramref name="parameters"/> as arguments, or
-    /// <paramref name="input"/> as pipeline input.
-    /// </summary>
+    /// <summary>Runs the cmdlet with <paramref name="parameters"/> as arguments, or <paramref name="input"/> as pipeline input.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the input.</exception>
     internal static object Create(Type cmdlet, IDictionary parameters, object? input = null)
     {
@@ -45,18 +38,14 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
         }
     }
 
-    /// <summary>
-    /// Wraps an error in the exception that PowerShell expects from an argument transformation. The error's recommended action is appended
-    /// to the message, because PowerShell would not show it otherwise.
-    /// </summary>
+    /// <summary>Wraps an error for PowerShell, and appends its recommended action, which PowerShell would not show otherwise.</summary>
     internal static ArgumentTransformationMetadataException Refusal(Exception cause)
     {
         string message = cause.Message.EndsWith('?') ? cause.Message : cause.Message.TrimEnd('.') + ".";
         return new(cause is EtcdHaException own ? $"{message} {own.RecommendedAction}" : cause.Message, cause);
     }
 
-    // Checks whether a hashtable of cmdlet arguments lacks a value for a mandatory parameter. Without this check, PowerShell would prompt
-    // for the missing value when the cmdlet is called.
+    // Without this check, PowerShell would prompt for a missing mandatory parameter.
     private static bool IsMissing(PropertyInfo parameter, IDictionary given)
     {
         string[] names = [parameter.Name, .. parameter.GetCustomAttribute<AliasAttribute>()?.AliasNames ?? []];

@@ -35,8 +35,7 @@ public sealed class MemberCompleter : ValueCompleter
 
     private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
-    // Finds the topology whose member names tab completion should offer. The topology comes from the first element of the pipeline, which
-    // is a variable or a call of Import-EtcdTopology.
+    // The first element of the pipeline can be a variable or a call of Import-EtcdTopology.
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }
@@ -52,7 +51,7 @@ public sealed class MemberCompleter : ValueCompleter
         return shell.AddScript(script).AddArgument(argument).Invoke().FirstOrDefault()?.BaseObject;
     }
 
-    // Loads the topologies from the given files, and skips YAML files that are not topologies.
+    // Skips YAML files that are not topologies.
     private static IEnumerable<EtcdTopology> Read(IEnumerable<string> files)
     {
         foreach (string file in files.Where(File.Exists))

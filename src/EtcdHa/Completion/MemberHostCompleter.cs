@@ -3,10 +3,7 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>
-/// Provides tab completion for parameters that take the host of a member. Suggests the members' hosts first, and then the hosts in the
-/// user's SSH configuration.
-/// </summary>
+/// <summary>Completes the members' hosts, followed by the hosts in the user's SSH configuration.</summary>
 public sealed class MemberHostCompleter : SshHostCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

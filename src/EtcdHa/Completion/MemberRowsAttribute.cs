@@ -11,9 +11,8 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // Stores the validation errors of invalid input rows, such as CSV rows. A row cannot simply fail to convert to a member, because
-    // PowerShell silently skips piped input that it cannot convert. Each invalid row is therefore converted to a placeholder member, which
-    // is the key in this table. The cmdlet later calls RefusalOf with the placeholder to get the row's error.
+    // PowerShell silently skips piped input that it cannot convert. An invalid row therefore becomes a placeholder member, which is the key
+    // of the row's error here.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>
@@ -22,10 +21,7 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>
-    /// Returns the validation error of the input row, such as a CSV row, from which the given member object was created. Returns null if
-    /// the row was valid.
-    /// </summary>
+    /// <summary>Returns the error of the row that the member was created from; null if the row was valid.</summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
     private static object? Convert(object? item)

@@ -22,8 +22,7 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // Validate the hashtable of SSH settings by passing it to New-EtcdSshTarget. Add a placeholder host name, because that cmdlet
-        // requires one. The settings have no host name of their own, because they apply to several hosts.
+        // New-EtcdSshTarget validates the settings. It requires a host name, so pass a placeholder.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =

@@ -19,23 +19,17 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool RefusesMemberResults { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be something other than a topology. For example, the argument is a backup folder
-    /// in <c>$topology | Backup-EtcdCluster ./backups</c>. If this property is true, a string counts as a topology path only if the string
-    /// ends in .yaml or .yml, or names an existing topology file.
+    /// Whether the first positional argument can be something else, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A string is then
+    /// a topology only if it ends in .yaml or .yml, or names an existing topology file.
     /// </summary>
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be either a topology file to read or a YAML output file to write. The file
-    /// extension cannot distinguish the two, because both end in .yaml. If this property is true, the argument is treated as a topology
-    /// file only if the file contains a topology.
+    /// Whether the first positional argument can also be a YAML output file. The file's content then decides whether it is a topology.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
-    /// <summary>
-    /// Converts a cmdlet argument to a topology. If the argument is a path (a string or FileInfo), the topology is read from that file. An
-    /// argument of any other type is left for PowerShell to convert.
-    /// </summary>
+    /// <summary>Reads the topology from a path (a string or FileInfo), and leaves other input for PowerShell to convert.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is a deserialized object.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
@@ -106,8 +100,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         }
         catch (SessionStateException)
         {
-            // PowerShell cannot resolve the argument as a path, so it is not a topology file. For example, PowerShell reads the SSH target
-            // host:22 as a path on a nonexistent drive named "host".
+            // The argument is not a path. For example, PowerShell reads the SSH target host:22 as a path on the drive "host".
             return false;
         }
     }

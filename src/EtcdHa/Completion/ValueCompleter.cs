@@ -3,7 +3,10 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>The base class of completers for parameters with known values. If no value matches, PowerShell offers file names.</summary>
+/// <summary>
+/// The base class of the tab completers. If no value matches, PowerShell offers file names. This folder also has the attributes that
+/// convert parameter values, such as durations and topology paths.
+/// </summary>
 public abstract class ValueCompleter : IArgumentCompleter
 {
     /// <summary>Returns the tab completion values that start with the text that the user has typed.</summary>
@@ -20,11 +23,9 @@ public abstract class ValueCompleter : IArgumentCompleter
         ];
     }
 
-    /// <summary>
-    /// Normalizes the partial argument that the user has typed, so that it can be compared with the tab completion values.
-    /// </summary>
+    /// <summary>Normalizes the typed text for the comparison with the values.</summary>
     private protected virtual string Typed(string word) => word;
 
-    /// <summary>Returns all tab completion values for the parameter, in display order, each with its tooltip.</summary>
+    /// <summary>Returns the values in display order.</summary>
     private protected abstract IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command);
 }

@@ -3,13 +3,13 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Errors;
 
-/// <summary>Creates all ErrorRecords of the module.</summary>
+/// <summary>
+/// Creates all ErrorRecords of the module. The other classes of this folder decide whether an error is terminating, and shorten errors that
+/// repeat on several hosts.
+/// </summary>
 internal static class ErrorRecords
 {
-    /// <summary>
-    /// The error ID for an exception that is not one of EtcdHa's own exception types. Such an exception indicates a bug or a problem on the
-    /// workstation.
-    /// </summary>
+    /// <summary>The ID of any exception that is not EtcdHa's own, which indicates a bug or a problem on the workstation.</summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
     private const int MinimumWidth = 60;
@@ -17,10 +17,7 @@ internal static class ErrorRecords
     // PowerShell prints the cmdlet's name before the message, and a label before the recommended action.
     private const int LabelWidth = 33;
 
-    /// <summary>
-    /// The PowerShell error category for each error ID that concerns a file, a folder or a plan. For all other error IDs, the exception
-    /// type determines the category.
-    /// </summary>
+    /// <summary>The categories of staging and plan errors. For other errors, the exception type determines the category.</summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
         new Dictionary<EtcdError, ErrorCategory>
         {
@@ -67,13 +64,9 @@ internal static class ErrorRecords
             [EtcdError.TopologyFileUnwritable] = ErrorCategory.WriteError,
         };
 
-    /// <summary>
-    /// Creates the ErrorRecord for an exception. If the exception signals a cancellation, it is rethrown instead, because a cancellation is
-    /// not an error.
-    /// </summary>
-    /// <param name="target">The member, host or path to use as the record's TargetObject if the exception has no Subject.</param>
-    /// <param name="place">The name of the host or file that was processed. The name is prepended to the error message, unless the message
-    /// already contains it.</param>
+    /// <summary>Creates the ErrorRecord for an exception. A cancellation is not an error, and is rethrown.</summary>
+    /// <param name="target">The TargetObject, if the exception has no Subject.</param>
+    /// <param name="place">The host or file to put before the message, unless the message already names it.</param>
     public static ErrorRecord From(Exception exception, object? target, string? place = null)
     {
         if (exception is AggregateException { InnerExceptions: [{ } only] })
@@ -88,9 +81,8 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // Create a single ErrorRecord even if the operation failed with several errors. The record has the exception type and error ID
-            // of the first error, so that scripts can catch that error. The record's message lists all errors, and any changes that the
-            // operation made before it failed.
+            // One record covers all errors. It has the type and ID of the first, so that scripts can catch that error. Its message lists
+            // all errors and the changes that were made.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

@@ -9,8 +9,7 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // If the user passed -ErrorAction Stop, the error should stop the whole script. WriteError has that effect, so call it first.
-        // ThrowTerminatingError alone would end only the current statement, even with -ErrorAction Stop.
+        // With -ErrorAction Stop, WriteError ends the whole script. ThrowTerminatingError alone would end only the current statement.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);
@@ -19,9 +18,7 @@ internal static class ErrorScopes
         cmdlet.ThrowTerminatingError(error);
     }
 
-    /// <summary>
-    /// Runs an action that the cmdlet cannot continue without. An EtcdHa exception from the action is reported as a terminating error.
-    /// </summary>
+    /// <summary>Reports an EtcdHa exception from the work as a terminating error.</summary>
     public static void Require(this Cmdlet cmdlet, object? target, Action work, string? place = null)
     {
         try
@@ -38,9 +35,7 @@ internal static class ErrorScopes
     public static void RequireValid(this Cmdlet cmdlet, EtcdTopology? topology)
         => cmdlet.Require(null, () => TopologyTransformationAttribute.RequireValid(topology));
 
-    /// <summary>
-    /// Runs an action. An EtcdHa exception from the action is reported as a non-terminating error, so that the cmdlet continues.
-    /// </summary>
+    /// <summary>Reports an EtcdHa exception from the work as a non-terminating error.</summary>
     public static void Attempt(this Cmdlet cmdlet, object? target, Action work, string? place = null)
         => Attempt(cmdlet.WriteError, target, work, place);
 

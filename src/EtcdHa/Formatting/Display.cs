@@ -10,8 +10,7 @@ namespace EtcdHa.Formatting;
 /// <summary>Formats values for the views in Views.xml. Scripts should use the typed properties instead.</summary>
 public static class Display
 {
-    // The text that is displayed for an SSH setting that is null. Such a setting is inherited from the topology or from OpenSSH. An empty
-    // table cell would wrongly suggest that the setting has no value.
+    // Shown for an inherited SSH setting. An empty cell would wrongly suggest that the setting has no value.
     private const string Default = "default";
 
     /// <summary>Formats a duration as etcdctl does, rounded to three or four digits, such as <c>12.1ms</c> or <c>1.23s</c>.</summary>
@@ -43,24 +42,16 @@ public static class Display
         return hosts.Length == 0 ? "workstation" : string.Join(", ", hosts);
     }
 
-    /// <summary>
-    /// Returns where a certificate was found: the name of a member, the name of a control plane host, or the word <c>workstation</c>.
-    /// </summary>
+    /// <summary>Returns where a certificate was found: a member, a control plane host or <c>workstation</c>.</summary>
     public static string Where(EtcdCertificateStatus certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
 
-    /// <summary>
-    /// Formats a member's role for a table. A learner is shown as just <c>learner</c>, because its replication progress would make the
-    /// column too wide.
-    /// </summary>
+    /// <summary>Formats a member's role. A learner's progress is omitted, because it would make the column too wide.</summary>
     public static string Role(EtcdEndpointHealth health) => health.IsLearner == true ? "learner" : health.Role ?? "";
 
     /// <summary>A measured value with at most three decimal places.</summary>
     public static string Measured(EtcdMeasurement row) => row.Value.ToString("0.###", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// Returns the name of the $PSStyle.Formatting style in which a status value is displayed: Error or Warning. Returns an empty string if
-    /// the value indicates no problem.
-    /// </summary>
+    /// <summary>Returns the $PSStyle.Formatting style of a status value: Error, Warning, or empty if there is no problem.</summary>
     public static string Tone(object value) => value switch
     {
         false or EtcdCheckSeverity.Error or EtcdRunOutcome.Failed or EtcdRunState.Failed
@@ -76,10 +67,7 @@ public static class Display
         _ => "",
     };
 
-    /// <summary>
-    /// Returns the console color for one line of text output, such as a line of a plan. The color depends mainly on the line's prefix, such
-    /// as <c>+</c> or <c>warning:</c>. Returns an empty string for the default color.
-    /// </summary>
+    /// <summary>Returns the color for a line of a plan or similar text, mainly by its prefix; empty for the default color.</summary>
     public static string Color(string line) => line switch
     {
         ['w', 'a', 'r', 'n', 'i', 'n', 'g', ':', ..] or [' ', ' ', '~' or '>' or '!', ' ', ..] => "Yellow",
@@ -102,19 +90,13 @@ public static class Display
     /// <summary>Joins all items of a list with commas for display. By default, PowerShell would show only the first four items.</summary>
     public static string Joined(IEnumerable? items) => string.Join(", ", items?.Cast<object>() ?? []);
 
-    /// <summary>
-    /// Returns kubeadm's name for a key algorithm, such as <c>ECDSA-P256</c>. Returns an empty string if kubeadm does not support the
-    /// algorithm.
-    /// </summary>
+    /// <summary>Returns kubeadm's name for a key algorithm, such as <c>ECDSA-P256</c>; empty if kubeadm does not support it.</summary>
     public static string Algorithm(EtcdKeyAlgorithm? algorithm) => algorithm?.KubeadmName() ?? "";
 
     /// <summary>Formats the members' names and addresses, such as <c>infra0=10.0.0.6, infra1=10.0.0.7</c>.</summary>
     public static string Members(EtcdTopology topology) => Joined(topology.Members.Select(m => $"{m.Name}={m.Address}"));
 
-    /// <summary>
-    /// Returns the name and tag of the topology's etcd image. Returns an empty string if EtcdHa does not know the topology's Kubernetes
-    /// version.
-    /// </summary>
+    /// <summary>Returns the name and tag of the etcd image; empty if the Kubernetes version is unknown.</summary>
     public static string Image(EtcdTopology topology)
     {
         try
@@ -123,16 +105,12 @@ public static class Display
         }
         catch (EtcdTopologyException)
         {
-            // If a user's script has modified the topology object and made it invalid, display an empty value instead of failing. The next
-            // cmdlet that uses the topology reports the error.
+            // A script may have made the topology invalid. The next cmdlet that uses it reports the error.
             return "";
         }
     }
 
-    /// <summary>
-    /// Returns the topology's initial-cluster-token for display. If the topology has no token, returns a text that says whether a token
-    /// will be generated or etcd's default token is used.
-    /// </summary>
+    /// <summary>Returns the initial-cluster-token, or says whether a token will be generated or etcd's default is used.</summary>
     public static string Token(EtcdTopology topology) => topology.InitialClusterToken
             ?? (topology.IsTokenGenerated
                 ? "(to be generated by New-EtcdKubeadmConfig)"
@@ -161,10 +139,7 @@ public static class Display
         return given.Length == 0 ? Default : given;
     }
 
-    /// <summary>
-    /// Returns the heading under which the output groups a member's results: the member name and SSH target, such as
-    /// <c>infra0 (ubuntu@10.0.0.6)</c>.
-    /// </summary>
+    /// <summary>Returns the group heading of a member's results, such as <c>infra0 (ubuntu@10.0.0.6)</c>.</summary>
     public static string Group(EtcdMemberResult row) => row switch
     {
         EtcdFileCheck file => $"{file.Member} ({file.HostName})",
@@ -172,15 +147,10 @@ public static class Display
         _ => row.Member.Name,
     };
 
-    /// <summary>
-    /// Returns the heading under which the console output groups a backup. The heading is the name of the backup's cluster.
-    /// </summary>
+    /// <summary>Returns the group heading of a backup.</summary>
     public static string Group(EtcdBackup backup) => backup.Cluster;
 
-    /// <summary>
-    /// Returns the certificates directory that contains a certificate. The console output groups certificates under this path. For example,
-    /// the certificate <c>etcd/ca</c> in <c>/staging/pki/etcd/ca.crt</c> is grouped under <c>/staging/pki</c>.
-    /// </summary>
+    /// <summary>Returns the group heading of a certificate: its certificates directory, such as <c>/staging/pki</c>.</summary>
     public static string Group(EtcdCertificate certificate)
     {
         string? folder = certificate.Path;
@@ -195,33 +165,22 @@ public static class Display
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
 
-    /// <summary>
-    /// Formats what a preflight check found on a host. If the check reports a warning or an error, the remedy is appended.
-    /// </summary>
+    /// <summary>Formats a preflight finding, with the remedy for a warning or an error.</summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
-    /// <summary>
-    /// Formats a table cell for a member's status. The first line gives the reason for the member's state, and the second line says what
-    /// the operator should do.
-    /// </summary>
+    /// <summary>Formats a member's reason and remedy as one cell.</summary>
     public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, member.Remedy);
 
-    /// <summary>
-    /// Formats a table cell for a decision of the quorum guard. The first line explains the decision, and the second line says what the
-    /// operator should do.
-    /// </summary>
+    /// <summary>Formats a quorum decision and its remedy as one cell.</summary>
     public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, decision.Remedy);
 
-    /// <summary>
-    /// Formats a table cell for an installation step. The first line is the step's file path or systemd unit, and the second line is the
-    /// reason for the change.
-    /// </summary>
+    /// <summary>Formats a step's target and reason as one cell.</summary>
     public static string TargetAndReason(EtcdStepResult step) => TwoLines(step.Target, step.Reason);
 
     /// <inheritdoc cref="TargetAndReason"/>
     public static string PlannedTargetAndReason(EtcdPlanStep step) => TwoLines(step.Target, step.Reason);
 
-    /// <summary>Formats a table cell that shows the path of a snapshot file, followed by the defects that were found in the file.</summary>
+    /// <summary>Formats a snapshot's path and findings as one cell.</summary>
     public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
 
     /// <summary>Formats a path, as <c>./name</c> if it is inside the given folder. Control characters are replaced.</summary>
@@ -231,25 +190,17 @@ public static class Display
                 ? "." + path[folder.Length..]
                 : path);
 
-    /// <summary>
-    /// Formats a table cell for a journal entry. The first line is the command that was run. If the command has an unfinished plan step,
-    /// the second line shows that step.
-    /// </summary>
+    /// <summary>Formats a run's command and its unfinished step, if any, as one cell.</summary>
     public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
 
-    /// <summary>
-    /// Formats the results of the test connections that a CA rotation makes to the members, such as
-    /// <c>new CA accepted, old CA rejected</c>. Each result says whether a member accepted a client certificate from that CA. Identical
-    /// results appear only once.
-    /// </summary>
+    /// <summary>Formats the distinct results of a CA rotation's probes, such as <c>new CA accepted, old CA rejected</c>.</summary>
     public static string Probes(IEnumerable<EtcdCaProbe> probes)
         => Joined(probes.Select(p => $"{(p.IsTargetCa ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
 
     private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
         => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);
 
-    // Puts two texts on separate lines of one table cell. Two separate wide columns would not fit, and PowerShell would hide the second
-    // one.
+    // Two wide columns would not fit, and PowerShell would hide the second one.
     private static string TwoLines(string first, string second)
         => string.Join("\n> ", second.Split('\n', StringSplitOptions.RemoveEmptyEntries).Prepend(first));
 }

@@ -5,8 +5,7 @@ namespace EtcdHa.Formatting;
 /// <summary>Registers PowerShell extended type data, such as alias properties, for the module's types.</summary>
 internal static class SessionTypes
 {
-    // The former names of properties that hold lists. Each former name is kept as an alias, so that existing scripts still work. The
-    // aliases are hidden, so they do not appear in tables, CSV or JSON.
+    // Former property names, kept as aliases for existing scripts. They are hidden from tables, CSV and JSON.
     private static readonly (Type Type, string Former, string Name)[] FormerNames =
     [
         (typeof(EtcdTopology), "ExtraArg", nameof(EtcdTopology.ExtraArgs)),
@@ -33,18 +32,16 @@ internal static class SessionTypes
         typeof(EtcdSshTarget),
     ];
 
-    /// <summary>Registers the module's extended type data, such as alias properties, in the current PowerShell runspace.</summary>
-    /// <remarks>
-    /// The data is added in code, because a .ps1xml types file would fail to load if the module had already been imported from another
-    /// folder.
-    /// </remarks>
+    /// <summary>
+    /// Registers the type data in the current runspace. A .ps1xml file would fail to load if the module had already been imported from
+    /// another folder.
+    /// </summary>
     public static void Add()
     {
-        // Look up the Update-TypeData cmdlet by its type. Calling it by name would import its module, which would double the import time of
-        // EtcdHa.
+        // Calling Update-TypeData by name would import its module, which would double the import time of EtcdHa.
         if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
         {
-            // A custom PowerShell host may lack the Update-TypeData cmdlet. In that case, do not register the module's extended type data.
+            // A custom PowerShell host may lack Update-TypeData.
             return;
         }
 

@@ -3,10 +3,7 @@ using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>
-/// Produces the text that PowerShell displays for EtcdHa's output objects, through the views in Views.xml. Scripts should read the objects'
-/// properties instead of parsing this text.
-/// </summary>
+/// <summary>Produces the multi-line views in Views.xml. Scripts should read the objects' properties instead.</summary>
 public static class TextViews
 {
     /// <summary>Returns the lines that display a summary of a cluster's status.</summary>

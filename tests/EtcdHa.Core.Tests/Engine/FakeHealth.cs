@@ -5,53 +5,51 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>Members as healthy as told, by name.</summary>
+/// <summary>A fake etcd client for a whole cluster. By default, all members are healthy and infra0 is the leader.</summary>
 internal sealed record FakeHealth : IEtcdClusterClient
 {
-    /// <summary>How a member is at a question, counted from 0.</summary>
+    /// <summary>Takes the number of the health query, counted from 0, and the member.</summary>
     public Func<int, EtcdMember, bool> IsHealthy { get; init; } = (_, _) => true;
 
-    /// <summary>Whether a member's endpoint answers at all.</summary>
+    /// <summary>Whether a member's endpoint responds at all.</summary>
     public Func<EtcdMember, bool> Answers { get; init; } = _ => true;
 
-    /// <summary>What an endpoint says in the place of its member's own answer.</summary>
+    /// <summary>Changes the health row that a responding endpoint returns.</summary>
     public Func<EtcdEndpointHealth, EtcdEndpointHealth> Says { get; init; } = row => row;
 
-    /// <summary>Who leads when a member is asked to; null: it does not take the leadership in time.</summary>
+    /// <summary>Maps the target of a leadership transfer to the new leader; null makes the transfer time out.</summary>
     public Func<string, string?> Moves { get; init; } = to => to;
 
-    /// <summary>What answers at a client URL of the cluster's own list; null: nothing.</summary>
+    /// <summary>The health of any client URL from etcd's member list; null for a timeout.</summary>
     public EtcdEndpointHealth? Listed { get; init; }
 
-    /// <summary>The alarms that are raised when they are asked for.</summary>
     public Func<string[]> Alarms { get; init; } = () => [];
 
-    /// <summary>The version that the cluster works as; null: no member tells it.</summary>
+    /// <summary>Null if no member reports it.</summary>
     public string? ClusterVersion { get; init; }
 
-    /// <summary>Who leads; changes when leadership is moved.</summary>
+    /// <summary>A leadership transfer changes this name.</summary>
     public string Leader { get; set; } = "infra0";
 
     public int Questions { get; private set; }
 
-    /// <summary>The members as the cluster names them; null: those of the topology.</summary>
+    /// <summary>etcd's member list; null for the members of the topology.</summary>
     public IReadOnlyList<EtcdClusterMember>? Members { get; set; }
 
-    /// <summary>What becomes of a change of the members.</summary>
+    /// <summary>Handles a membership change.</summary>
     public Action<MemberChange> Change { get; init; } = _ => throw new NotSupportedException();
 
-    /// <summary>The members' hashes, by revision.</summary>
+    /// <summary>Returns a member's hash at a revision.</summary>
     public Func<EtcdMember, long, EtcdDataHash> Hash { get; init; } = (_, _) => new(1, 0, 1);
 
-    /// <summary>Streams a member's data.</summary>
+    /// <summary>Writes a snapshot to the stream.</summary>
     public Func<Stream, Task> Snapshot { get; init; } = _ => throw new NotSupportedException();
 
     public UidKey Key { get; init; } = new(null, long.MaxValue);
 
-    /// <summary>How large each member's database is.</summary>
     public long DbSize { get; init; } = 1000;
 
-    /// <summary>What a member does with its data when it is asked to.</summary>
+    /// <summary>Handles a maintenance call. Takes the member and the name of the call.</summary>
     public Func<EtcdMember, string, Task> Care { get; init; } = (_, what) => throw new NotSupportedException(what);
 
     public Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)

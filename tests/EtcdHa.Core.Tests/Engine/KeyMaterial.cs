@@ -2,17 +2,17 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>The texts by which a private key would be known in a report or an answer.</summary>
+/// <summary>The strings that would reveal a private key in a report or a response.</summary>
 internal static class KeyMaterial
 {
-    /// <summary>The lines of the PEM that hold private parts, the whole in base64 and hex, and the private number in hex and base64.</summary>
+    /// <summary>Returns the secret lines of the PEM, and the DER encoding and the private number in hex and base64.</summary>
     public static IEnumerable<string> Of(string pem)
     {
         string[] lines = [.. pem.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(l => !l.StartsWith("-----", StringComparison.Ordinal))];
         byte[] der = Convert.FromBase64String(string.Concat(lines));
         byte[] number = Number(pem);
 
-        // The public half is in a key file too: behind the number of an EC key, before the numbers of an RSA key.
+        // A key file also has the public key: after the private number of an EC key, and before those of an RSA key.
         string[] secret = pem.Contains("RSA PRIVATE KEY", StringComparison.Ordinal) ? lines[(lines.Length / 2)..^1] : lines[..1];
         return ["PRIVATE KEY-----", .. secret, .. Texts(der), .. Texts(number)];
     }

@@ -7,7 +7,7 @@ using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>SSH drops while a host is being locked: a run begins with all its locks and its journal, or not at all.</summary>
+/// <summary>SSH drops while a host is being locked. A run begins with all its locks and its journal, or not at all.</summary>
 [Integration]
 public sealed class RunJournalTests
 {

@@ -20,7 +20,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>Real etcds on the page's paths, each on its own host, with the staging folder they were built from.</summary>
+/// <summary>Real etcd members with the kubeadm guide's paths, each on its own test host, and their staging folder.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
     public const string Pki = "/etc/kubernetes/pki/";
@@ -58,9 +58,9 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <param name="size">How many members.</param>
-    /// <param name="peerHost">A name that every peer's certificate must have; null: none.</param>
-    /// <param name="arguments">More for every etcd.</param>
+    /// <param name="size">The number of members.</param>
+    /// <param name="peerHost">A SAN that etcd requires in every peer certificate; null for none.</param>
+    /// <param name="arguments">Extra flags for every etcd.</param>
     public static async Task<RunningCluster> StartAsync(int size = 3, string? peerHost = null, params string[] arguments)
     {
         Tier.RequireIntegration();
@@ -80,11 +80,11 @@ internal sealed class RunningCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Makes a member's certificates in the staging folder, valid from that time on.</summary>
+    /// <summary>Reissues a member's certificates in the staging folder, as of the given time.</summary>
     public Task StageAsync(EtcdMember member, DateTimeOffset now)
         => Folder.Certificates(Topology, member, now).EnsureAsync(CertificateReplacement.All, Token);
 
-    /// <summary>Brings a member's staged files to its host, behind the module's back.</summary>
+    /// <summary>Copies a member's staged files to its host directly, without the module.</summary>
     public void CopyTo(EtcdMember member)
     {
         foreach (string file in KubeadmCertificates.FilesOf(includeCaKey: false))
@@ -93,15 +93,14 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Serial number of a certificate on a member's host.</summary>
     public string SerialOf(int member, string name) => CertificateDocument.TryRead(_hosts[member].Read($"{Pki}{name}.crt"), out _)!.SerialNumber;
 
     public bool IsSameProcess(int member) => !_etcds[member].HasExited;
 
-    /// <summary>Sends a member's etcd a signal: STOP makes it as good as dead, CONT brings it back.</summary>
+    /// <summary>Sends a signal to a member's etcd. STOP makes the member hang, and CONT resumes it.</summary>
     public void Signal(int member, string signal) => _etcds[member].Signal(signal);
 
-    /// <summary>Renews as the cmdlet does; errors are in <see cref="Failures"/>.</summary>
+    /// <summary>Renews certificates as Update-EtcdCertificate does. Host errors go to <see cref="Failures"/>.</summary>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(
         TimeSpan? within = null, IReadOnlyList<string>? names = null, int? only = null)
     {
@@ -125,7 +124,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         return rows;
     }
 
-    /// <summary>Looks at the first member.</summary>
+    /// <summary>Observes the certificates of the first member.</summary>
     public async Task<MemberRenewal> LookAsync()
     {
         await using ClusterHosts hosts = Connections();
@@ -142,7 +141,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         await MemberRestart.RunAsync(quorumGuard, await hosts.OpenAsync(member, Token), Topology, member, Token);
     }
 
-    /// <summary>Looks after the running cluster as the cmdlets do.</summary>
+    /// <summary>Runs maintenance code with the connections, the client and the quorum guard that a cmdlet would have.</summary>
     public async Task CareAsync(Func<ClusterHosts, EtcdClusterClient, QuorumGuard, RunEvents, Task> care)
     {
         Failures.Clear();
@@ -154,7 +153,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         await care(hosts, health, quorumGuard, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
     }
 
-    /// <summary>Changes a value in a member's database while it is stopped, as a bad disk does.</summary>
+    /// <summary>Stops a member, replaces a value in its database as a bad disk would, and starts the member again.</summary>
     public async Task CorruptAsync(int member, string value, string other)
     {
         string path = _hosts[member]["/var/lib/etcd/member/snap/db"];
@@ -175,7 +174,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         _etcds[member] = Start(_hosts[member], Topology.Members[member]);
     }
 
-    /// <summary>The members restart with a CA that ended yesterday, and let nobody in.</summary>
+    /// <summary>Restarts the members with a CA that expired yesterday, so that they accept no client.</summary>
     public async Task EndAuthorityAsync()
     {
         DateTimeOffset then = DateTimeOffset.UtcNow.AddDays(-1);
@@ -200,7 +199,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         return await Context(hosts, health).RunAsync(create, confirm);
     }
 
-    /// <summary>Makes keys and requests for a member.</summary>
+    /// <summary>Creates keys and CSRs for a member.</summary>
     public async Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal found)
     {
         await using ClusterHosts hosts = Connections();
@@ -208,7 +207,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         return await renewal.RequestAsync(found, Token);
     }
 
-    /// <summary>Signs a member's requests as whoever holds the CA's key does, and imports what was signed.</summary>
+    /// <summary>Signs a member's CSRs as an external CA would, and imports the certificates.</summary>
     public void Sign(EtcdMember member, string authorityKey)
     {
         File.WriteAllText(_files["ca.key"], authorityKey);
@@ -235,14 +234,14 @@ internal sealed class RunningCluster : IAsyncDisposable
         new Connector(this),
         member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30)));
 
-    /// <param name="authorityKey">The CA's key where the staging folder does not have it.</param>
+    /// <param name="authorityKey">The CA key, if the staging folder does not have it.</param>
     public async Task RequireHealthyAsync(string? authorityKey = null)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await WaitAsync(rows => rows.All(r => r.Healthy), authorityKey);
         Assert.All(rows, row => Assert.True(row.Healthy, $"{row.Member}: {row.Error}"));
     }
 
-    /// <summary>Asks until the members are as wanted.</summary>
+    /// <summary>Polls the health until the condition holds or the time limit expires, and returns the last rows.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
         Func<IReadOnlyList<EtcdEndpointHealth>, bool> desired, string? authorityKey = null)
     {
@@ -286,7 +285,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private int IndexOf(EtcdMember member) => Topology.Members.ToList().FindIndex(m => m.Name == member.Name);
 
-    // An etcd runs where there is a manifest, and nowhere else.
+    // Imitates the kubelet: etcd runs only while its manifest exists.
     private async Task RunKubeletAsync(int member)
     {
         while (!_ending.IsCancellationRequested)

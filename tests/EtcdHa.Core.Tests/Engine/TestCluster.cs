@@ -14,9 +14,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Engine;
 
-/// <summary>
-/// A cluster of test hosts, on which the real scripts run, with a staging folder.
-/// </summary>
+/// <summary>A cluster of test hosts, on which the real scripts run, with a staging folder.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -30,7 +28,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         _hosts = hosts;
 
-        // Every restart starts a process of its own, younger than the files placed before it; it ends with the test.
+        // Each restart starts a new process, which is younger than the files placed before it. The process exits with the test.
         foreach (TestHost host in hosts)
         {
             host.Unit(active: "activating", sub: "auto-restart", onRestart: $"""
@@ -53,14 +51,13 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The first member's host.</summary>
     public TestHost Host => _hosts[0];
 
-    /// <summary>A member's host.</summary>
     public TestHost this[string member] => _hosts[Topology.Members.ToList().FindIndex(m => m.Name == member)];
 
     public EtcdTopology Topology { get; set; }
 
     public EtcdMember Member => Topology.Members[0];
 
-    /// <summary>Connections that only look.</summary>
+    /// <summary>Read-only connections.</summary>
     public ClusterHosts Hosts { get; }
 
     public string StagingPath => _folder["staging"];
@@ -103,9 +100,7 @@ internal sealed class TestCluster : IAsyncDisposable
         Ssh,
         member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5)));
 
-    /// <summary>Starts a process that looks like a member's etcd, in the place of the one there was.</summary>
-    /// <param name="member">Its name.</param>
-    /// <param name="more">More flags.</param>
+    /// <summary>Starts a process that looks like a member's etcd, with more flags if given. It replaces the previous process.</summary>
     public void StartEtcd(string member, params string[] more)
     {
         string program = Path.Combine(Host.Root, "etcd");
@@ -119,8 +114,8 @@ internal sealed class TestCluster : IAsyncDisposable
             [program, "-c", "read -r line; :", "etcd", $"--name={member}", $"--data-dir={Topology.DataDirectory}", .. more]);
     }
 
-    /// <summary>From now on a member's etcd is started anew whenever its manifest changes, as the kubelet does.</summary>
-    /// <param name="restarted">Takes the members, in their order.</param>
+    /// <summary>From now on, restarts a member's etcd whenever its manifest changes, as the kubelet does.</summary>
+    /// <param name="restarted">Receives the member names in the order of their restarts.</param>
     public void StartKubelets(List<string> restarted) => _kubelets = Task.Run(async () =>
     {
         Dictionary<string, string> Manifests() => Topology.Members.Select(m => (m.Name, Path: this[m.Name][MemberSteps.ManifestPath]))
@@ -140,7 +135,7 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     });
 
-    /// <summary>The members that plans are for; null: all.</summary>
+    /// <summary>The members to plan for; null for all.</summary>
     public IReadOnlyList<EtcdMember>? Chosen { get; set; }
 
     /// <param name="hosts">The default is <see cref="Hosts"/>.</param>
@@ -219,7 +214,6 @@ internal sealed class TestCluster : IAsyncDisposable
         _folder.Dispose();
     }
 
-    /// <summary>Ends what looks like a member's etcd.</summary>
     public void StopEtcd(string member)
     {
         if (_etcds.Remove(member, out HostProcess? running))

@@ -9,18 +9,20 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>Every script that the tests had the module compose for a host; at the end shellcheck reads them all, where it is installed.</summary>
+/// <summary>
+/// Collects every script that the tests send to a host. At the end of the run, ShellCheck checks them if it is installed.
+/// </summary>
 public sealed partial class ComposedScripts : IDisposable
 {
-    // SC2154, SC2034: a part sets what another one reads. SC2317: functions are sent with parts that do not call them all.
-    // SC3043: dash, bash, busybox and ksh have local. SC2015: `a && b || c` with a b that does not fail.
-    // SC1007: `a= b=` empties both. SC2088: a path that begins with ~ is told so, and never opened.
-    // SC2046: `set -- $(…)` is there to split. SC2089, SC2090: a test's path has quotes of its own.
+    // SC2154, SC2034: one part sets a variable that another part reads. SC2317: not every script calls all the shared functions.
+    // SC3043: dash, bash, busybox and ksh support local. SC2015: in `a && b || c`, b does not fail.
+    // SC1007: `a= b=` empties both variables. SC2088: a path that begins with ~ is only printed, never opened.
+    // SC2046: `set -- $(…)` is meant to split words. SC2089, SC2090: the paths of some tests contain quotes.
     private const string Excluded = "SC2154,SC2034,SC2317,SC3043,SC2015,SC1007,SC2088,SC2046,SC2089,SC2090";
 
     private static readonly ConcurrentDictionary<string, string> Seen = new(StringComparer.Ordinal);
 
-    /// <param name="input">What went to the host: the frame, the script and its inputs, a line of base64 each.</param>
+    /// <param name="input">The bytes sent to the host: the frame, the script and its inputs, each as one line of base64.</param>
     internal static void Add(byte[] input)
     {
         string[] lines = Encoding.ASCII.GetString(input).Split('\n');
@@ -41,7 +43,7 @@ public sealed partial class ComposedScripts : IDisposable
             string[] files = [.. Seen.Values.Select((script, i) => Write(Path.Combine(folder.FullName, $"{i}.sh"), script))];
             IEnumerable<string> found = files.Chunk(20).AsParallel().SelectMany(Check);
 
-            // Scripts share parts: each line is told once.
+            // Scripts share parts, so report each line only once.
             Assert.Empty(found.Select(Finding).Distinct());
         }
         finally
@@ -61,7 +63,7 @@ public sealed partial class ComposedScripts : IDisposable
         return found;
     }
 
-    // path:line:column: what is wrong; becomes: the line, and what is wrong.
+    // Converts "path:line:column: message" to the text of the line and the message.
     private static string Finding(string reported)
     {
         string[] part = reported.Split(':', 4);
@@ -74,7 +76,7 @@ public sealed partial class ComposedScripts : IDisposable
         return path;
     }
 
-    // Scripts that differ in quoted values and numbers are one.
+    // Scripts that differ only in quoted values and numbers count as the same script.
     [GeneratedRegex(@"'[^']*'|[0-9A-Fa-f]{8,}|[0-9]+")]
     private static partial Regex Value();
 }

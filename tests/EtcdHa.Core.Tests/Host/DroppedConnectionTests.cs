@@ -11,8 +11,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Tests.Host;
 
 /// <summary>
-/// A session whose connection drops, over a host that really runs the scripts: steps that may be done twice are, at every final path there is the
-/// old or the new file, whole, and no stage stays behind.
+/// Drops the connection to a host that runs the real scripts. Repeatable steps are retried, every final path has the complete old or new
+/// file, and no staging directory remains.
 /// </summary>
 public sealed class DroppedConnectionTests
 {
@@ -113,7 +113,7 @@ public sealed class DroppedConnectionTests
         Assert.All(Files, file => Assert.Equal("old", host.Read(file.Path)));
         Assert.Empty(host.StagingDirectories);
 
-        // And a rerun completes.
+        // A rerun completes the placement.
         HostSession rerun = await OpenAsync(new FaultySshConnector(host.Shell));
         await rerun.PlaceAsync(changes, state, Token);
         await rerun.DisposeAsync();
@@ -136,7 +136,7 @@ public sealed class DroppedConnectionTests
         Assert.Equal("SshConnectionLost", error.ErrorId);
         Assert.Equal("once\n", host.Read("/etc/count"));
 
-        // The session serves on: what may be done twice connects anew.
+        // The session is still usable: a repeatable query reconnects.
         Assert.Equal(8, (await session.ObserveAsync(Files, Token)).Paths.Count);
     }
 
@@ -221,7 +221,7 @@ public sealed class DroppedConnectionTests
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);
         for (int file = 0; file < Files.Length; file++)
         {
-            // The n-th time content is decoded behind frame and script, the disk is full.
+            // The disk fills up when this file is decoded. The first two base64 calls decode the frame and the script.
             host.Install("base64", $$"""
                 read -r count < {{host.Root}}/count; echo $((count + 1)) > {{host.Root}}/count
                 [ "$count" -lt {{file + 2}} ] || { head -c 10 | /usr/bin/base64 -d 2>/dev/null; echo 'base64: write error: No space left on device' >&2; exit 1; }
@@ -245,7 +245,7 @@ public sealed class DroppedConnectionTests
 
     private static async Task<(IReadOnlyList<StepChange> Changes, HostState State, byte[] Sent)> PlanAsync(TestHost host)
     {
-        // What goes over the wire, but for names that are as long in every run.
+        // Record the bytes that a placement sends. Only random names differ between runs, and their length is fixed.
         await using HostSession plan = await host.OpenAsync("20261126T104227Z-00000003");
         HostState state = await plan.ObserveAsync(Files, Token);
         IReadOnlyList<StepChange> changes = StepComparer.Compare(Files, state);

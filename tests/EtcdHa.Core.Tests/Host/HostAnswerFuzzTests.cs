@@ -13,14 +13,14 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>What a host answers may be anything: readers give a value or the typed error, whatever comes, and a frame is never mistaken.</summary>
+/// <summary>A host may send any bytes. Parsers must return a value or throw an <c>EtcdHaException</c>, and never misread a frame.</summary>
 public sealed class HostAnswerFuzzTests
 {
     private const string Marker = "EtcdHa0123456789";
 
     private static readonly Config Seeded = Config.QuickThrowOnFailure.WithMaxTest(1500).WithEndSize(60).WithReplay(20261126, 7);
 
-    // What hosts really say, cut into pieces, and what they never should.
+    // Fragments of real responses, and values that a host should never send.
     private static readonly Gen<string> Piece = Gen.Elements(
         "user", "path", "unit", "file", "directory", "absent", "other", "|", "|", "|", "\n", "\n", "\r\n", "root:root", "600", "888", "7777777777777777", "-1",
         "18446744073709551615", "1764154000", "kubelet", "v1.33.13", "socket", "containerd", "/run/containerd/containerd.sock", "containerd-config", "[plugins", "]",
@@ -38,7 +38,7 @@ public sealed class HostAnswerFuzzTests
     [Fact]
     public void A_frame_around_anything_gives_it_back_whole() => Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), (noise, content) =>
     {
-        // Neither noise nor content holds a marker that nobody but the frame knows.
+        // This marker occurs in neither the noise nor the content.
         byte[] own = Encoding.ASCII.GetBytes("EtcdHaFEDCBA");
         byte[] stream = [.. noise, .. own, .. " begin\n"u8, .. content, .. "\n"u8, .. own, .. " end 7\n"u8, .. noise];
 

@@ -7,7 +7,7 @@ using EtcdHa.Core.Tests.Cluster.Etcd;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>Which API server is a host's own, and when it is ready.</summary>
+/// <summary>Finding the API server of a host, and checking its readiness.</summary>
 [Integration]
 public sealed class HostApiServerTests
 {

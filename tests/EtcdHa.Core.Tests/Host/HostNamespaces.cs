@@ -22,7 +22,7 @@ internal sealed class HostNamespaces : IAsyncDisposable
     /// <summary>Like <see cref="Enter"/>, but the command keeps the files of this machine.</summary>
     public string[] EnterPidNamespace => ["/usr/bin/nsenter", $"--pid=/proc/{_unshare.Id}/ns/pid_for_children"];
 
-    /// <param name="mounts">A shell command that makes the host's mounts.</param>
+    /// <param name="mounts">A shell command that creates the host's mounts.</param>
     public static async Task<HostNamespaces> CreateAsync(string mounts)
     {
         // Process 1 ignores SIGCHLD, so that the kernel reaps the orphans.

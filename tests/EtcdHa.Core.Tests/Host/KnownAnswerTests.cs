@@ -3,7 +3,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>What a host has just told is not asked again.</summary>
+/// <summary>A query is not sent again if its answer is already known.</summary>
 [Integration]
 public sealed class KnownAnswerTests
 {

@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>The texts of a look are shown and saved in plans.</summary>
+/// <summary>The file texts in the facts are displayed and saved in plans, so they must have no secrets or control characters.</summary>
 [Integration]
 public sealed class MemberFactsTests
 {
@@ -23,7 +23,7 @@ public sealed class MemberFactsTests
         Assert.Empty((await LookAsync(host, path)).Texts);
     }
 
-    // As if the link had come between the look at the file and its reading.
+    // Simulates a link that replaces the file between the check of its type and the read.
     [Fact]
     public async Task What_only_root_may_read_is_not_read_in_the_home()
     {

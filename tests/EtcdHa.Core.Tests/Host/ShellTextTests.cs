@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Tests.Host;
 /// <summary>Values reach a shell through <see cref="PosixShell"/> only, and commands reach a host through <see cref="RemoteShell"/> only.</summary>
 public sealed partial class ShellTextTests
 {
-    // Whatever a value may do to a command line that it stands in bare or in quotes of either kind.
+    // Has the characters that can break out of a command line: unquoted, in single quotes, or in double quotes.
     private const string Hostile = "/x'\"$(reboot)`reboot`;reboot\n|&<>*?~{a,b}\\ !! #";
 
     public static TheoryData<string, string> Scripts() => new()
@@ -43,7 +43,7 @@ public sealed partial class ShellTextTests
     {
         Assert.NotEmpty(name);
 
-        // Quoted words are taken out whole; nothing of a value is left over.
+        // After the quoted words are removed, no part of the value may remain.
         string rest = QuotedWord().Replace(script, "");
 
         Assert.Contains("reboot", script, StringComparison.Ordinal);

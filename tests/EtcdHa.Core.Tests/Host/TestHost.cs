@@ -11,9 +11,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Tests.Host;
 
 /// <summary>
-/// A host made of this machine's own shell and coreutils. It has its own processes, its <c>/etc</c>, <c>/run</c> and <c>/var/lib</c> are
-/// folders of the test, and sudo, systemctl, journalctl and whatever else a test installs are scripts. So the real
-/// scripts run with the real paths and change nothing of this machine. Needs root; the test is skipped without.
+/// A host that uses this machine's shell and coreutils. It has its own processes, and its <c>/etc</c>, <c>/run</c> and <c>/var/lib</c> are
+/// temporary folders. sudo, systemctl, journalctl and any program that a test installs are scripts. The real scripts therefore run with the
+/// real paths, and change nothing on this machine. The test is skipped without root.
 /// </summary>
 internal sealed class TestHost : IAsyncDisposable
 {
@@ -37,7 +37,7 @@ internal sealed class TestHost : IAsyncDisposable
             Directory.CreateDirectory(Path.Combine(Root, folder));
         }
 
-        // The user gets to their home and to the programs.
+        // The SSH user needs access to the home directory and the programs.
         Run("chmod", "755", Root, _shell.Bin);
         Run("chown", "1000:1000", HomeOfUser);
         File.WriteAllText(Path.Combine(Root, "etc/passwd"), $"root:x:0:0::{_shell.Home}:/bin/sh\nubuntu:x:1000:1000::{HomeOfUser}:/bin/sh\n");
@@ -46,25 +46,24 @@ internal sealed class TestHost : IAsyncDisposable
         InstallSystemd();
     }
 
-    /// <summary>Where the host's <c>/etc</c> and <c>/var/lib</c> really lie.</summary>
+    /// <summary>The folder on this machine that holds the host's <c>/etc</c> and <c>/var/lib</c>.</summary>
     public string Root { get; }
 
     public string HomeOfUser => Path.Combine(Root, "home/ubuntu");
 
-    /// <summary>What really runs the commands.</summary>
     public LocalShellTransport Shell => _shell;
 
     public HostNamespaces Namespaces { get; private set; } = null!;
 
     public HostSession Session { get; private set; } = null!;
 
-    /// <summary>Connects to this host again, whatever the target.</summary>
+    /// <summary>Connects to this host, regardless of the target.</summary>
     public ISshConnector Connector => new FakeSshConnector(_ => _transport);
 
-    /// <summary>Everything that went to the host and came back.</summary>
+    /// <summary>Every command that was sent to the host, with its result.</summary>
     public IReadOnlyList<(string Command, byte[] Input, SshExecResult? Result)> Traffic => _transport.Traffic;
 
-    /// <summary>What systemctl was asked to do, without its questions.</summary>
+    /// <summary>The systemctl calls, except queries.</summary>
     public string[] SystemctlCalls => File.Exists(Path.Combine(Root, "systemctl.log"))
         ? [.. File.ReadAllLines(Path.Combine(Root, "systemctl.log")).Where(l => !l.StartsWith("is-", StringComparison.Ordinal))]
         : [];
@@ -87,39 +86,38 @@ internal sealed class TestHost : IAsyncDisposable
         return host;
     }
 
-    /// <summary>One more connection, of another run.</summary>
+    /// <summary>Opens another session, for another run.</summary>
     public Task<HostSession> OpenAsync(string runId, LockTimes? times = null, OperationLog? log = null)
     {
         return OpenAsync(RunOf(runId, times, log));
     }
 
-    /// <summary>A run that may change the host.</summary>
     public static HostRun RunOf(string runId, LockTimes? times = null, OperationLog? log = null)
     {
         var identity = new RunIdentity(runId, "ada@ws1", 4711, "Copy-EtcdMemberFiles", "infra0,infra1,infra2");
         return new HostRun(identity, log ?? OperationLog.Silent) { Times = times ?? LockTimes.Default };
     }
 
-    /// <summary>One more connection; null: one that only looks.</summary>
+    /// <summary>Opens another session. It is read-only if <paramref name="run"/> is null.</summary>
     public Task<HostSession> OpenAsync(HostRun? run) => HostSession.OpenAsync(
         new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, ReconnectPolicy.Never);
 
     /// <summary>A topology's first member on this host.</summary>
     public static MemberTarget Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
 
-    /// <summary>Where a path of the host really lies.</summary>
+    /// <summary>Maps a path on the host to its path on this machine.</summary>
     public string this[string path] => path.StartsWith("/etc/", StringComparison.Ordinal) || path.StartsWith("/run/", StringComparison.Ordinal) ? Root + path
         : path.StartsWith("/var/lib/", StringComparison.Ordinal) ? Path.Combine(Root, "var-lib", path["/var/lib/".Length..])
         : path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(HomeOfUser, path[2..])
         : path;
 
-    /// <summary>A program of the host.</summary>
+    /// <summary>Installs a script as a program of the host.</summary>
     public void Install(string name, string script) => _shell.Install(name, script);
 
-    /// <summary>Takes a program away that <see cref="Install"/> put there.</summary>
+    /// <summary>Removes a program that <see cref="Install"/> added.</summary>
     public void Uninstall(string name) => _shell.Remove(name);
 
-    /// <summary>Runs in the host's namespace before a command (mounts) and after it.</summary>
+    /// <summary>Sets scripts that run in the host's namespace before and after each sudo command, for example to mount something.</summary>
     public void Around(string before, string after = "")
     {
         File.WriteAllText(Path.Combine(Root, "before"), before + "\n");
@@ -144,14 +142,16 @@ internal sealed class TestHost : IAsyncDisposable
         Install("grep", $"case $* in *:2808*/proc/net/tcp) set -- \"$1\" \"$2\" {Root}/tcp ;; esac; exec /usr/bin/grep \"$@\"");
     }
 
-    /// <summary>What systemctl says of the kubelet, and what a restart does to the file that says it.</summary>
+    /// <summary>
+    /// Sets the kubelet's state in systemctl. A restart runs <paramref name="onRestart"/>, with the state file in <c>$unit</c>.
+    /// </summary>
     public void Unit(string load = "loaded", string active = "active", string sub = "running", string file = "enabled", int pid = 0, string onRestart = "")
     {
         File.WriteAllText(Path.Combine(Root, "unit"), $"LoadState={load}\nActiveState={active}\nSubState={sub}\nUnitFileState={file}\nMainPID={pid}\n");
         File.WriteAllText(Path.Combine(Root, "restart"), $"unit={Root}/unit\n{onRestart}\n");
     }
 
-    /// <summary>What journalctl shows of the kubelet itself, and of systemd with it.</summary>
+    /// <summary>Sets the journalctl output: the kubelet's own entries, and the entries that include those of systemd.</summary>
     public void Journal(string own, string all)
     {
         File.WriteAllText(Path.Combine(Root, "journal-own"), own);
@@ -173,7 +173,7 @@ internal sealed class TestHost : IAsyncDisposable
         return stat.StandardOutput.ReadToEnd().Trim();
     }
 
-    /// <summary>Every path below the host's folders with its size, mode, owner and times: a look must not change it.</summary>
+    /// <summary>Lists every path in the host's folders with its size, mode, owner and times, to verify that nothing changed.</summary>
     public string Snapshot()
     {
         using Process find = Process.Start(new ProcessStartInfo(
@@ -182,10 +182,10 @@ internal sealed class TestHost : IAsyncDisposable
         return find.StandardOutput.ReadToEnd();
     }
 
-    /// <summary>What a placement would leave behind.</summary>
+    /// <summary>The staging directories that placements left behind.</summary>
     public string[] StagingDirectories => Directory.GetDirectories(Root, ".etcdha.*", SearchOption.AllDirectories);
 
-    /// <summary>Observes, compares and places: what every cmdlet does.</summary>
+    /// <summary>Observes, compares and places, as the cmdlets do.</summary>
     public async Task<IReadOnlyList<StepChange>> ApplyAsync(params HostStep[] steps)
     {
         HostState state = await Session.ObserveAsync(steps, TestContext.Current.CancellationToken);

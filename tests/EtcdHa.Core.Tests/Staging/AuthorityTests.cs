@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>The CA in the staging folder; the cases of golden/reuse-kubeadm-1.36.3.txt that are about it have their number.</summary>
+/// <summary>The CA in the staging folder. The case numbers refer to golden/reuse-kubeadm-1.36.3.txt.</summary>
 public sealed class AuthorityTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();
@@ -76,7 +76,7 @@ public sealed class AuthorityTests : IDisposable
     public void Reading_a_CA_that_is_not_there_says_so()
         => Assert.Equal("CaNotFound", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Read(Make.Now)).ErrorId);
 
-    // Case 12: kubeadm reuses it without a word.
+    // Case 12: kubeadm reuses it without a warning.
     [Fact]
     public async Task A_leaf_in_the_place_of_the_CA_is_refused()
     {
@@ -89,7 +89,7 @@ public sealed class AuthorityTests : IDisposable
         Wording.Approve(error.Message);
     }
 
-    // A new CA is a decision: what is there stays until it is taken away, and then everything is made anew.
+    // The operator must decide on a new CA. The expired CA is kept until it is deleted, and then all certificates are reissued.
     [Fact]
     public async Task Fault13_An_expired_CA_is_refused_for_every_member_and_a_new_one_makes_them_all_anew()
     {

@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>A CA whose key is elsewhere: requests, and the certificates that openssl signs for them.</summary>
+/// <summary>An external CA: CSRs, and the import of the certificates that openssl signs for them.</summary>
 public sealed class CertificateRequestTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();
@@ -14,7 +14,7 @@ public sealed class CertificateRequestTests : IDisposable
 
     public CertificateRequestTests() => _staging = new StagingFolder(_temporary["staging"]);
 
-    // openssl takes the time from the machine.
+    // openssl uses the system clock.
     private static DateTimeOffset Now => DateTimeOffset.UtcNow;
 
     private EtcdMember Infra0 => _topology.Members[0];
@@ -129,12 +129,12 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.All(set.Certificates, c => Assert.True(File.Exists(c.KeyPath)));
         Assert.False(File.Exists(_staging.CaKeyPath));
 
-        // Again: nothing changes, and New-EtcdCertificateSet's own work finds everything right.
+        // A second import changes nothing, and New-EtcdCertificateSet would find the set valid.
         Assert.All(signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false)), c => Assert.Equal(EtcdChange.Unchanged, c.Status));
         Assert.Equal(EtcdChange.Unchanged, (await _staging.Certificates(topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default)).Status);
         Assert.All(await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
 
-        // What goes to the first host, and what is expected there, is without the CA's key; requests stay.
+        // The CA key is neither copied to the first host nor expected there. The CSRs are not copied either.
         _staging.WriteKubeadmConfig(Infra0, "config");
         Assert.Equal(KubeadmCertificates.FilesOf(false), StagedMember.Read(_staging.Path, Infra0, includeCaKey: true).Pki.Select(f => f.RelativePath));
         Assert.False(StagedMember.Expect(_staging.Path, Infra0, includesCaKey: true).IncludesCaKey);
@@ -252,7 +252,7 @@ public sealed class CertificateRequestTests : IDisposable
     private Task<IReadOnlyList<EtcdCertificateRequest>> Ensure(CertificateReplacement replacement = CertificateReplacement.None)
         => _staging.Requests(_topology, Infra0).EnsureAsync(replacement, default);
 
-    // A CA of somebody else's making; its key lies outside the staging folder.
+    // Stages the certificate of an external CA. Its key stays outside the staging folder.
     private async Task StageForeignAuthority()
     {
         await OpenSsl.RunAsync(

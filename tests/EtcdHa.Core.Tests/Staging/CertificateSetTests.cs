@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>A member's certificates; the cases of golden/reuse-kubeadm-1.36.3.txt that are about them have their number.</summary>
+/// <summary>A member's certificates. The case numbers refer to golden/reuse-kubeadm-1.36.3.txt.</summary>
 public sealed class CertificateSetTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _temporary = new();
@@ -58,7 +58,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.Equal(EtcdChange.Unchanged, _staging.Certificates(_topology, Infra0, Make.Now).Find([])!.Status);
     }
 
-    // Case 2: kubeadm does not look at the key.
+    // Case 2: kubeadm does not check the key.
     [Fact]
     public async Task A_missing_key_is_refused()
     {

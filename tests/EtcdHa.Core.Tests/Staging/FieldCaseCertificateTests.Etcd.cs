@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-// Each kind before a real etcd and Go's own client: the import refuses where they do, and nowhere else. The texts are Go's.
+// Tries each kind of certificate with a real etcd and etcdctl. The import must refuse exactly those that they refuse. The texts are Go's.
 public sealed partial class FieldCaseCertificateTests
 {
     private const string Accepted = GoHandshake.Accepted;
@@ -105,7 +105,7 @@ public sealed partial class FieldCaseCertificateTests
     public async Task B11_Etcd_reads_what_the_import_made_of_UTF_16()
         => await RequireVerdictAsync(Accepted, await AuthorityAsync(), encoding: Encoding.Unicode);
 
-    // What was imported is shown as it was staged; what was refused, as it came.
+    // etcd gets the staged files if the import accepted them, and the original files otherwise.
     private async Task RequireVerdictAsync(string verdict, string ca, string[]? signing = null, Encoding? encoding = null)
     {
         const string Server = KubeadmCertificates.ServerName;

@@ -5,8 +5,9 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>Certificates of other tools, as public reports have them, made by openssl: what etcd takes is taken, what it refuses is refused
-/// at import.</summary>
+/// <summary>
+/// Certificates of other tools from public reports, reproduced with openssl. The import accepts what etcd accepts, and refuses the rest.
+/// </summary>
 [Integration]
 public sealed partial class FieldCaseCertificateTests : IDisposable
 {
@@ -18,7 +19,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
     public FieldCaseCertificateTests() => _staging = new StagingFolder(_temporary["staging"]);
 
-    // openssl takes the time from the machine.
+    // openssl uses the system clock.
     private static DateTimeOffset Now => DateTimeOffset.UtcNow;
 
     public void Dispose() => _temporary.Dispose();

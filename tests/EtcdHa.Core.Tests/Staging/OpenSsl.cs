@@ -6,10 +6,10 @@ namespace EtcdHa.Core.Tests.Staging;
 /// <summary>The openssl of this machine.</summary>
 internal static class OpenSsl
 {
-    /// <summary>Skips the test where there is none.</summary>
+    /// <summary>Skips the test if openssl is not installed.</summary>
     public static async Task RequireAsync() => Assert.SkipWhen(await RunAsync("version") is null, "openssl is not installed.");
 
-    /// <summary>What it prints, errors after the rest; null when it is not installed.</summary>
+    /// <summary>Returns the standard output followed by the standard error; null if openssl is not installed.</summary>
     public static async Task<string?> RunAsync(params string[] arguments)
     {
         Tier.RequireIntegration();

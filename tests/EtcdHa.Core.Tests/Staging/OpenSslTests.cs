@@ -3,7 +3,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>openssl as a second opinion on what we write.</summary>
+/// <summary>Verifies the generated certificates independently with openssl.</summary>
 [Integration]
 public sealed class OpenSslTests : IDisposable
 {

@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>How far a CA's rotation is stands in the staging folder alone.</summary>
+/// <summary>The progress of a CA rotation, which only the files in the staging folder record.</summary>
 public sealed class StagedRotationTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();
@@ -44,7 +44,7 @@ public sealed class StagedRotationTests : IDisposable
             Assert.All(_topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.CaName))));
             Assert.Equal(pass == EtcdCaRotationPhase.TrustBoth, File.ReadAllText(_staging.CaKeyPath) == oldKey);
 
-            // Whoever looks at the folder meanwhile finds a CA with its key, and members' certificates that one of those trusted signed.
+            // During the rotation, the folder has a CA with its key, and member certificates that a trusted CA has signed.
             Assert.True(_staging.Ca.Read(Make.Now).HasKey);
             if (pass != EtcdCaRotationPhase.RemoveOldCa)
             {
@@ -128,7 +128,7 @@ public sealed class StagedRotationTests : IDisposable
         Assert.Equal(key, File.ReadAllText(_staging.CaKeyPath));
     }
 
-    // Whoever is killed between two of them leaves the first ones deleted.
+    // Each case is a cleanup that was killed after it had deleted these files.
     [Theory]
     [InlineData("new-ca.crt")]
     [InlineData("new-ca.crt", "old-ca.key")]

@@ -19,8 +19,8 @@ public sealed class StagedTopologyTests
         Assert.Contains("--initial-cluster-state=existing", EtcdManifest.Write(resolved, resolved.Members[0]), StringComparison.Ordinal);
     }
 
-    // Tokens: a word is one that was given, "made:" one that New-EtcdTopology made up, "new" one still to be made, "none" the
-    // wish for none, "-" no folder yet.
+    // A plain word is a specified token, and "made:" marks one that New-EtcdTopology generated. "new" is not generated yet, "none" means no
+    // token, and "-" means no staging folder.
     [Theory]
     [InlineData("abc", "-", "abc")]
     [InlineData("abc", "abc", "abc")]

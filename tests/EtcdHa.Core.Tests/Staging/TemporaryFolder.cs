@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Tests.Staging;
 
-/// <summary>A folder of its own for a test, gone afterwards.</summary>
+/// <summary>A temporary folder for one test, which Dispose deletes.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("etcdha-").FullName;

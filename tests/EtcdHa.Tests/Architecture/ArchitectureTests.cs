@@ -11,8 +11,8 @@ public partial class ArchitectureTests
     private const string Core = "EtcdHa.Core";
     private static readonly Assembly Module = typeof(NewEtcdSshTargetCommand).Assembly;
 
-    // Where the engine is asked for a public type before OnImport, a Core type cannot be resolved yet. Loading it here is what
-    // lets the test see the types at all: so the test looks at names, and Core is loaded by the module itself.
+    // Types of the core cannot be resolved before OnImport, so the module is imported first. The tests compare assembly names, because only
+    // the module may load the core.
     private static readonly IReadOnlyList<Type> PublicTypes = LoadPublicTypes();
 
     [Fact]
@@ -105,7 +105,6 @@ public partial class ArchitectureTests
         Assert.All(taking.GroupBy(t => t.ParameterSetName), set => Assert.Single(set));
     });
 
-    // A value at the first place would be taken for the object although that comes from the pipeline.
     [Fact]
     public void No_source_project_lets_public_members_go_undocumented() => Assert.All(
         Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src"), "*.csproj", SearchOption.AllDirectories),

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Architecture;
 
-/// <summary>The closing line of build.ps1 counts what happened.</summary>
+/// <summary>The test counts in the last line of build.ps1.</summary>
 [Integration]
 public sealed class TestRunnerTests : IDisposable
 {

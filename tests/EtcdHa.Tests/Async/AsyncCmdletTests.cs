@@ -119,7 +119,7 @@ public sealed class AsyncCmdletTests : IDisposable
     [Fact]
     public void A_task_that_honours_cancellation_leaves_no_error()
     {
-        // Many times: the work's end and the stop race with each other.
+        // Repeat, because the end of the work races with the stop.
         for (int i = 0; i < 50; i++)
         {
             Stopped stopped = StopWhileRunning((_, token) => Task.Delay(Timeout.Infinite, token));
@@ -318,7 +318,7 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Equal(ProgressRecordType.Completed, result.Progress.Last(p => p.ActivityId == 7).RecordType);
     }
 
-    // One chosen host, and the others are looked at for its sake.
+    // This happens when a command selects one member but also inspects the other hosts.
     [Fact]
     public void More_hosts_at_work_than_were_counted_are_no_more_than_all_of_them()
     {

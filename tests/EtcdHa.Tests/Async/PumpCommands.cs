@@ -4,7 +4,7 @@ using EtcdHa.Async;
 
 namespace EtcdHa.Tests.Async;
 
-/// <summary>What the test's cmdlets do, and what they saw; given to them by parameter.</summary>
+/// <summary>Gives a test cmdlet its work, and records what happened to the cmdlet.</summary>
 public sealed class PumpProbe
 {
     internal Func<IPipeline, CancellationToken, Task> Work { get; init; } = (_, _) => Task.CompletedTask;
@@ -15,11 +15,11 @@ public sealed class PumpProbe
 
     public TaskCompletionSource Disposed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The token's callbacks run beside the command's end.
+    // The token's callbacks can run after the command has returned.
     public bool WasCancelled() => SpinWait.SpinUntil(() => Cancelled.Task.IsCompleted, HangGuard.Limit);
 }
 
-/// <summary>A cmdlet that runs what the test gives it.</summary>
+/// <summary>Runs the work of a probe.</summary>
 [Cmdlet(VerbsLifecycle.Invoke, "Pump", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 public sealed class InvokePumpCommand : AsyncCmdlet
 {
@@ -31,7 +31,7 @@ public sealed class InvokePumpCommand : AsyncCmdlet
 
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        // Not taken back: the work may end before this callback's turn comes.
+        // The registration is not disposed, because the work may finish before this callback runs.
         cancellationToken.Register(() => Probe.Cancelled.TrySetResult());
         Probe.Started.TrySetResult();
         await Probe.Work(pipeline, cancellationToken);
@@ -44,7 +44,7 @@ public sealed class InvokePumpCommand : AsyncCmdlet
     }
 }
 
-/// <summary>Passes its input on, object for object, while its own task is pumped: a pump below a pump.</summary>
+/// <summary>Passes each input object on from its own task, to test nested pumps.</summary>
 [Cmdlet(VerbsCommunications.Send, "Pump")]
 public sealed class SendPumpCommand : AsyncCmdlet
 {
@@ -58,7 +58,7 @@ public sealed class SendPumpCommand : AsyncCmdlet
     }
 }
 
-/// <summary>Notes the thread each object arrives on.</summary>
+/// <summary>Records the thread on which each object arrives.</summary>
 [Cmdlet(VerbsDiagnostic.Trace, "Thread")]
 public sealed class TraceThreadCommand : PSCmdlet
 {
@@ -75,7 +75,7 @@ public sealed class TraceThreadCommand : PSCmdlet
     }
 }
 
-/// <summary>Takes the first objects and ends the pipeline, as Select-Object -First does with its StopUpstreamCommandsException.</summary>
+/// <summary>Takes the first object and stops the pipeline with StopUpstreamCommandsException, as Select-Object -First does.</summary>
 [Cmdlet(VerbsCommon.Select, "First")]
 public sealed class SelectFirstCommand : PSCmdlet
 {

@@ -3,17 +3,19 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>A session whose location is an empty folder. Nothing is contacted: the members' addresses are the page's.</summary>
+/// <summary>
+/// A session whose location is an empty folder. The member addresses are those of the kubeadm guide, and are not contacted.
+/// </summary>
 public abstract class CommandTest : IDisposable
 {
-    /// <summary>The page's three members; the quick key algorithm.</summary>
+    /// <summary>The three members of the kubeadm guide, with a fast key algorithm.</summary>
     protected const string Topology = "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256";
 
     /// <summary>Three members whose SSH port refuses connections, for a command that tries to connect.</summary>
     protected const string WithoutSsh =
         "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256";
 
-    /// <summary>Configurations, authority and certificates of <c>$topology</c> in the default staging folder.</summary>
+    /// <summary>Stages the kubeadm configs, the CA and the certificates of <c>$topology</c> in the default staging folder.</summary>
     protected const string Stage = "$topology = " + Topology + "; $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet;";
 
     protected CommandTest(params Type[] testCommands)
@@ -44,7 +46,7 @@ public abstract class CommandTest : IDisposable
 
     private protected T[] All<T>(string script) => [.. Run(script).As<T>()];
 
-    /// <summary>The one error of a script, terminating or not; it must be one of EtcdHa's, and say what to do.</summary>
+    /// <summary>Returns the script's only error, terminating or not. It must be an EtcdHa error with a recommended action.</summary>
     private protected ErrorRecord Refusal(string script, string errorId, string command)
     {
         ScriptResult result = Session.Invoke(script);

@@ -21,8 +21,8 @@ internal static class BuiltModule
 
     private static string Configuration => typeof(BuiltModule).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
 
-    // Runs before any test. Every test has a rival SSH.NET and YamlDotNet in the default context, as in a session that uses
-    // Posh-SSH and powershell-yaml. What the test assembly references but does not carry comes from the module's own folder.
+    // Runs before any test. Loads other versions of SSH.NET and YamlDotNet into the default context, as in a session that uses Posh-SSH and
+    // powershell-yaml. The module's assemblies are not copied to the test output, and are resolved from its own folder.
     [ModuleInitializer]
     internal static void LoadRivalsThenTheModule()
     {

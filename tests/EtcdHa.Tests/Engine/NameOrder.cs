@@ -9,8 +9,10 @@ using Xunit.v3;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>Runs tests in the order of their names. xUnit's own order follows from the folder of the checkout: what one test leaves to the
-/// next would show on one machine and not on another.</summary>
+/// <summary>
+/// Runs tests in the order of their names. xUnit's default order depends on the path of the checkout, so a test that affects the next one
+/// would fail only on some machines.
+/// </summary>
 public sealed class NameOrder : ITestCollectionOrderer, ITestClassOrderer, ITestMethodOrderer, ITestCaseOrderer
 {
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>The hosted engine reports nothing: tests talk to this machine only.</summary>
+/// <summary>Turns off PowerShell's telemetry, so that the tests connect only to this machine.</summary>
 internal static class NoTelemetry
 {
     [ModuleInitializer]

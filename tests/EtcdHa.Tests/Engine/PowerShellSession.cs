@@ -4,14 +4,12 @@ using System.Management.Automation.Runspaces;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>One runspace with EtcdHa imported, unless asked otherwise.</summary>
+/// <summary>A runspace that imports EtcdHa by default.</summary>
 internal sealed class PowerShellSession : IDisposable
 {
     private readonly Runspace _runspace;
 
-    /// <summary>Opens a runspace with the engine's own commands and those of the test.</summary>
-    /// <param name="import">Whether EtcdHa is imported.</param>
-    /// <param name="testCommands">Cmdlet classes of the test assembly.</param>
+    /// <summary>Opens a runspace with PowerShell's core commands and the given cmdlet classes of the test assembly.</summary>
     public PowerShellSession(bool import = true, params Type[] testCommands)
     {
         var state = InitialSessionState.CreateDefault2();
@@ -35,7 +33,6 @@ internal sealed class PowerShellSession : IDisposable
         }
     }
 
-    /// <summary>What the host was shown and asked.</summary>
     public RecordingHost Host { get; } = new();
 
     public Runspace Runspace => _runspace;
@@ -58,7 +55,7 @@ internal sealed class PowerShellSession : IDisposable
         return new ScriptResult(output, shell.Streams, terminating);
     }
 
-    /// <summary>A pipeline of this runspace, for tests that start and stop it themselves.</summary>
+    /// <summary>Creates a pipeline for a test that starts and stops it itself.</summary>
     public PowerShell Create(string script)
     {
         var shell = PowerShell.Create(_runspace);
@@ -69,7 +66,7 @@ internal sealed class PowerShellSession : IDisposable
     public void Dispose() => _runspace.Dispose();
 }
 
-/// <summary>What a script left behind.</summary>
+/// <summary>The output and the streams of a script.</summary>
 internal sealed class ScriptResult(IReadOnlyList<PSObject> output, PSDataStreams streams, RuntimeException? terminating)
 {
     public IReadOnlyList<PSObject> Output { get; } = output;
@@ -88,15 +85,14 @@ internal sealed class ScriptResult(IReadOnlyList<PSObject> output, PSDataStreams
 
     public RuntimeException? Terminating { get; } = terminating;
 
-    /// <summary>The ids of all errors. The one error of a failed operation stands for every error of that run.</summary>
+    /// <summary>The IDs of all errors. The single error of a failed operation is expanded to all errors of that run.</summary>
     public IEnumerable<string> ErrorIds => Errors.SelectMany(error => error.Exception is EtcdHaException { Operation: { } run }
         ? run.Errors.Select(e => e.ErrorId)
         : [error.FullyQualifiedErrorId.Split(',')[0]]);
 
-    /// <summary>The output as its base objects.</summary>
     public IEnumerable<T> As<T>() => Rows<T>(Output.Select(o => o.BaseObject));
 
-    /// <summary>Casts objects. An operation stands for its details, unless operations are asked for.</summary>
+    /// <summary>Casts objects. An operation is replaced by its details, unless T is EtcdOperation.</summary>
     public static IEnumerable<T> Rows<T>(IEnumerable<object?> objects)
         => objects.SelectMany(o => o is EtcdOperation run && typeof(T) != typeof(EtcdOperation) ? run.Details : [o!]).Cast<T>();
 

@@ -4,20 +4,22 @@ using System.Reflection;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>PowerShell as a process of its own. The tool's command is the parent of its parent; a test that sends signals needs pwsh itself.</summary>
+/// <summary>
+/// Runs pwsh.dll directly as a process. The dotnet tool's launcher starts pwsh as a grandchild, which signals would not reach.
+/// </summary>
 internal static class Pwsh
 {
     private static readonly string Dll = Path.Combine(
         typeof(Pwsh).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!, "pwsh.dll");
 
-    // For a process that hangs; a machine under load needs a minute for what takes a second.
+    // Only guards against a hang. On a busy machine, a second of work can take a minute.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     public static Process Start(params string[] arguments)
     {
         Tier.RequireIntegration();
 
-        // A test run in the background has Ctrl+C ignored, and its children would inherit that: env undoes it.
+        // A test run in the background ignores SIGINT, and its children would inherit that. env restores the default.
         string[] command = [.. OperatingSystem.IsLinux() ? ["/usr/bin/env", "--default-signal=INT", "dotnet"] : (string[])["dotnet"], "exec", Dll, "-NoProfile", .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..])
         {
@@ -44,7 +46,7 @@ internal static class Pwsh
         kill.WaitForExit();
     }
 
-    /// <summary>Waits for the end; a process that takes longer is killed.</summary>
+    /// <summary>Waits for the process to exit, and kills it if it hangs.</summary>
     public static PwshResult Finish(this Process process)
     {
         Task<string> output = process.StandardOutput.ReadToEndAsync();
@@ -59,5 +61,5 @@ internal static class Pwsh
     }
 }
 
-/// <summary>What PowerShell left behind.</summary>
+/// <summary>The exit code and output of a PowerShell process.</summary>
 internal sealed record PwshResult(int ExitCode, string Output, string Errors);

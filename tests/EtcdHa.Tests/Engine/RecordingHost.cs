@@ -6,7 +6,7 @@ using System.Security;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>A host that notes the lines it is shown and answers every choice with the first one.</summary>
+/// <summary>A PowerShell host that records lines and prompts, and answers every prompt with its default choice.</summary>
 internal sealed class RecordingHost : PSHost
 {
     private readonly RecordingUserInterface _ui = new();
@@ -29,10 +29,10 @@ internal sealed class RecordingHost : PSHost
 
     public IReadOnlyList<string> Warnings => _ui.Warnings;
 
-    /// <summary>What is typed when a secret is asked for; when it is empty there is nobody to ask.</summary>
+    /// <summary>The answers to secret prompts. If the queue is empty, the host acts as non-interactive.</summary>
     public Queue<string> Secrets => _ui.Secrets;
 
-    /// <summary>What was shown before each secret was asked for.</summary>
+    /// <summary>The text of each secret prompt.</summary>
     public IReadOnlyList<string> SecretQuestions => _ui.SecretQuestions;
 
     public override void EnterNestedPrompt() => throw new NotSupportedException();

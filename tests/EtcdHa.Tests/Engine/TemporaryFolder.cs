@@ -2,14 +2,14 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>A folder of its own for a test, gone afterwards.</summary>
+/// <summary>A folder for one test, deleted on disposal.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("etcdha-").FullName;
 
     public string this[string relative] => System.IO.Path.Combine(Path, relative.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
-    /// <summary>Every file and folder below, with its content's hash: equal before and after means nothing was written.</summary>
+    /// <summary>Lists every folder, and every file with its hash. Compare two lists to check that nothing was written.</summary>
     public IReadOnlyList<string> Tree() =>
     [
         .. Directory.EnumerateFileSystemEntries(Path, "*", SearchOption.AllDirectories)
@@ -24,7 +24,7 @@ internal sealed class TemporaryFolder : IDisposable
         return this[relative];
     }
 
-    /// <summary>A private key that only its owner can read, as ssh wants it.</summary>
+    /// <summary>Writes a private key that only its owner can read, as SSH requires.</summary>
     public void WriteIdentity(string relative)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -6,7 +6,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Examples;
 
-/// <summary>The scripts of examples/ as a scheduler or an operator runs them: a process with an exit code, which Ctrl+C ends.</summary>
+/// <summary>Runs the scripts in examples/ as processes, as a scheduler or an operator does.</summary>
 [Integration]
 public sealed class ExampleTests : CommandTest
 {
@@ -50,7 +50,7 @@ public sealed class ExampleTests : CommandTest
         using TcpClient client = await connection;
         process.Signal("INT");
 
-        // The connection would be waited for much longer: no clock is needed, which a machine under load would break.
+        // The connect timeout is longer than Finish waits, so the test need not measure time, which fails on a busy machine.
         PwshResult result = process.Finish();
         Assert.Equal("", result.Errors);
     }

@@ -5,7 +5,7 @@ namespace EtcdHa.Tests.Formatting;
 
 public sealed class DisplayTests : IDisposable
 {
-    // Importing the module is what lets it find its Core.
+    // The core can be resolved only after the module is imported.
     private readonly PowerShellSession _session = new();
 
     private static readonly EtcdTopology Topology = new()

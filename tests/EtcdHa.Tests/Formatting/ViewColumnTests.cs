@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Formatting;
 
-/// <summary>What is seen can be asked for.</summary>
+/// <summary>A user can select every displayed column as a property.</summary>
 public sealed class ViewColumnTests
 {
     private static readonly string Folder = Path.Combine(BuiltModule.Root, "src", "EtcdHa", "Formatting");
@@ -21,7 +21,7 @@ public sealed class ViewColumnTests
         Assert.Empty(unknown);
     }
 
-    // Member names what a step is about, and binds to -Member of the next cmdlet.
+    // Member stays singular, because it binds to -Member of the next cmdlet.
     [Fact]
     public void What_is_many_has_a_plural_name()
     {

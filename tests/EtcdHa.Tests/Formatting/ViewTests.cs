@@ -29,7 +29,7 @@ public sealed class ViewTests : IDisposable
         });
         Assert.DoesNotContain('…', shown);
 
-        // A table breaks a line within a word where it must.
+        // A table can wrap a line in the middle of a word.
         Assert.Contains(Spaceless(error), Spaceless(shown), StringComparison.Ordinal);
         Assert.Matches(@"https://10\.0\.0\.7:2379 +infra1 +False +5\.01s", shown);
     }
@@ -82,7 +82,7 @@ public sealed class ViewTests : IDisposable
         Assert.Contains(Spaceless("Error Mode /etc/kubernetes/pki/etcd/healthcheck-client.key: 0644, expected 0600"), Spaceless(shown), StringComparison.Ordinal);
     }
 
-    // Where PowerShell has no view for a value, such as for the rows within a run's record, it shows the text.
+    // PowerShell shows ToString() where it has no view, such as for the details inside an operation.
     [Fact]
     public void A_result_as_text_says_whose_and_how_it_is()
     {

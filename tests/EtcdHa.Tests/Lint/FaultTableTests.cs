@@ -3,10 +3,10 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>tests/Faults.md says of each fault which tests show it, and is right.</summary>
+/// <summary>tests/Faults.md lists the right tests and tiers for each fault.</summary>
 public sealed partial class FaultTableTests
 {
-    // From 33 on what can happen to a cluster that runs.
+    // Faults 33 and later happen to a running cluster.
     private static readonly int[] Faults = [.. Enumerable.Range(1, 81)];
 
     private static readonly string[] Tiers = ["Unit", "CI", "Soak"];

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>Commands reach a host in one way, and values reach a shell in one way.</summary>
+/// <summary>Only RemoteShell sends commands to a host, and no value is quoted for the shell by hand.</summary>
 public sealed partial class ShellTextTests
 {
     private static readonly string Core = Path.Combine(BuiltModule.Root, "src/EtcdHa.Core");
@@ -17,8 +17,8 @@ public sealed partial class ShellTextTests
     public void No_source_of_the_core_mentions_ProcessStartInfo() => Assert.DoesNotContain(
         Sources(Core), file => File.ReadAllText(Path.Combine(Core, file)).Contains("ProcessStartInfo", StringComparison.Ordinal));
 
-    // A value between quotes that are written by hand would have to be escaped by hand. Words in capitals and exit codes are this code's own;
-    // the three named files make sentences and PowerShell commands, not shell text.
+    // A value between hand-written quotes would have to be escaped by hand. Upper-case constants and exit codes are safe. The excluded
+    // files build messages and PowerShell commands, not shell text.
     [Fact]
     public void No_source_that_makes_shell_text_interpolates_a_variable_between_single_quotes() => Assert.Empty(
         Sources(Core)

@@ -7,7 +7,7 @@ namespace EtcdHa.Tests.Lint;
 /// <summary>Searches the source for the usual ways in which a decision reads a text that was written for people. It cannot find all.</summary>
 public sealed partial class TypedDecisionTests
 {
-    // What may look into a text, and why.
+    // The code that may search a message, and why.
     private static readonly Dictionary<string, string> Allowed = new()
     {
         ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET tells it in its message only",
@@ -49,7 +49,7 @@ public sealed partial class TypedDecisionTests
         Sources.SelectMany(source => FileError().Matches(source.Text)).SelectMany(match => match.Groups["id"].Captures).Select(id => id.Value).Distinct().Order(StringComparer.Ordinal),
         ErrorRecords.Categories.Keys.Select(id => id.ToString()).Order(StringComparer.Ordinal));
 
-    // A part of such a text, or the whole of it beside a literal. An ErrorId is stable: as a whole it may be compared.
+    // Matches a search in a message, or its comparison with a literal. An ErrorId is stable, so it may be compared as a whole.
     [GeneratedRegex(
         @"(?:\w+\.(?:Reason|Finding|Action|Message|RecommendedAction|ErrorId|FullyQualifiedErrorId|Error|Warning|Remedy)|\b(?:reason|finding|message|errorId))"
         + @"(?:\.(?:Contains|StartsWith|EndsWith|IndexOf|Split)\(|(?<![Ee]rrorId)\s(?:==|!=|is)\s[^;,)?\n]*?"")")]
@@ -58,7 +58,7 @@ public sealed partial class TypedDecisionTests
     [GeneratedRegex(@"\.(?:Contains|StartsWith|EndsWith|IndexOf)\((?!')[^;()]*StringComparison")]
     private static partial Regex StringSearch();
 
-    // Also where a method that returns one says only new(…).
+    // Also matches a method that returns such an exception with a target-typed new(…).
     [GeneratedRegex(@"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*?EtcdError\.(?<id>\w+)(?:\s*:\s*EtcdError\.(?<id>\w+))?", RegexOptions.ExplicitCapture)]
     private static partial Regex FileError();
 }

@@ -5,7 +5,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Paths;
 
-/// <summary>Writes what the helper makes of a path.</summary>
+/// <summary>Writes what FilePaths resolves a path to.</summary>
 [Cmdlet(VerbsDiagnostic.Resolve, "TestPath")]
 public sealed class ResolveTestPathCommand : PSCmdlet
 {

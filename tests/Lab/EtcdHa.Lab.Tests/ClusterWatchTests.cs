@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The poller and the writer, by which others prove that a cluster stayed up, see what happens and nothing else.</summary>
+/// <summary>Other tests rely on ClusterWatch, so it must report real outages and no false ones.</summary>
 public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";

@@ -4,13 +4,13 @@ using Xunit.Runner.InProc.SystemConsole;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The tests; or, as <c>lab watch</c> starts it, a command under the poller and the writer.</summary>
+/// <summary>Runs the tests, or, for <c>lab watch</c>, a command under a ClusterWatch.</summary>
 internal static class Program
 {
     private static Task<int> Main(string[] arguments)
         => arguments is ["watch", string staging, string file, .. string[] rest] ? WatchAsync(staging, file, rest) : ConsoleRunner.Run(arguments);
 
-    // Tells on standard error what it saw, and ends as the command did.
+    // Writes the report to standard error, and returns the command's exit code.
     private static async Task<int> WatchAsync(string staging, string file, string[] arguments)
     {
         LabHost[] members = [.. LabEnvironment.AllHosts().Where(h => Directory.Exists(Path.Combine(staging, h.Name)))];

@@ -48,7 +48,6 @@ internal sealed class Advice(ClusterFacts facts)
     /// <summary>Returns the first of several alternatives that would not be refused; empty if all would be refused.</summary>
     public IEnumerable<Proposal> FirstAllowed(params IEnumerable<Proposal> alternatives) => Allowed(alternatives).Take(1);
 
-    /// <summary>Leaves out the proposals that would be refused.</summary>
     public IEnumerable<Proposal> Allowed(IEnumerable<Proposal> proposals) => proposals.Select(Allowed).OfType<Proposal>();
 
     // While the cluster lacks data, any member may have the last copy of that data.

@@ -3,8 +3,9 @@ using EtcdHa.Core.Cluster.Safety;
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>
-/// Turns the observed facts about a cluster into findings. This is a pure function. The status, the reports, the recovery options and the
-/// recommendations in errors all come from it.
+/// Turns the observed facts about a cluster into findings. The status, the reports, the recovery options and the recommendations in errors
+/// all come from this pure function. The rules are in the <c>…Findings</c> classes of this folder, and <c>Advice</c> drops the commands
+/// that would be refused.
 /// </summary>
 internal static class ClusterDiagnosis
 {

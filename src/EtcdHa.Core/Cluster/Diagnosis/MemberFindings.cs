@@ -9,9 +9,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Diagnoses each member that is not a healthy voter, or that has lost its data while it runs.</summary>
 internal static class MemberFindings
 {
-    /// <summary>
-    /// Returns the findings. Members that only need to be started come first, because a repair needs all other voters to be healthy.
-    /// </summary>
+    /// <summary>Members that only need to be started come first, because a repair needs all other voters to be healthy.</summary>
     public static IEnumerable<EtcdFinding> Of(Advice advice) =>
     [
         .. advice.Facts.Topology.Members.Select(member => OfMember(advice, member)).OfType<EtcdFinding>()
@@ -161,8 +159,7 @@ internal static class MemberFindings
             : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.",
         member);
 
-    // Returns the commands that replace a member. etcd adds no member while another voter is down. So if several voters are lost, all
-    // except one must be removed first.
+    // etcd adds no member while another voter is down. If several voters are lost, all except one must be removed first.
     private static Proposal[] Replace(Advice advice, EtcdMember member, Placeholder? address, string? description = null)
     {
         Proposal repair = advice.Commands.Repair(member, address);

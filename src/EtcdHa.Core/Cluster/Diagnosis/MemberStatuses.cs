@@ -39,7 +39,6 @@ internal static class MemberStatuses
             : status;
     }
 
-    /// <summary>Returns the status of one member.</summary>
     /// <param name="member">The member's entry in the topology; null if the member is not in the topology.</param>
     /// <param name="entry">The member's entry in etcd's member list; null if the member is not in that list.</param>
     /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>
@@ -132,9 +131,8 @@ internal static class MemberStatuses
         };
     }
 
-    // Determines which member and cluster the etcd data on a host belongs to. The method compares the member ID and cluster ID in the data
-    // with the IDs that the running cluster reports. If the cluster reports no IDs, the method falls back to IDs that are computed from the
-    // topology. This fallback is less reliable: a computed ID is wrong for a member that joined after the cluster was created.
+    // If the running cluster reports no IDs, fall back to the IDs computed from the topology. These are wrong for a member that joined
+    // after the bootstrap.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
@@ -142,7 +140,7 @@ internal static class MemberStatuses
             : clusterId is null ? host.Data.Owner
             : EtcdDataOwner.ThisCluster;
 
-    // Returns the member's state. The conditions are tested in order, and the first one that holds decides.
+    // The first condition that holds decides.
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology

@@ -20,7 +20,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <summary>The operation that the cmdlet would submit to the runner; null if the cmdlet changes no host.</summary>
     public ChangeRequest? Request { get; init; }
 
-    /// <summary>Whether the command would help. Whether it would be refused is the decision of <see cref="Request"/>.</summary>
+    /// <summary>Whether the command would help. <see cref="Request"/> decides whether it would be refused.</summary>
     public bool Helps { get; init; } = true;
 
     /// <summary>Whether the operator must do something first. The action is then a manual task that ends with the command.</summary>

@@ -5,12 +5,12 @@ using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Diagnoses the quorum, and finds the ways to regain it.</summary>
+/// <summary>Diagnoses the quorum, and finds the options to regain it.</summary>
 internal static class QuorumFindings
 {
     /// <summary>
-    /// Checks whether the cluster has lost its quorum. If any voter still reports a leader, the quorum does not count as lost, even if all
-    /// health checks timed out. Such timeouts only mean that the hosts or the workstation are slow.
+    /// The quorum does not count as lost while any voter reports a leader, even if all health checks timed out. Such timeouts only mean
+    /// that the hosts or the workstation are slow.
     /// </summary>
     public static bool IsLost(EtcdQuorum quorum)
     {

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Finds the ways to restore a cluster, with the newest data first.</summary>
+/// <summary>Finds the options for restoring a cluster, with the newest data first.</summary>
 internal static class RestoreAdvice
 {
     public const string FromMember = "FromMember";
@@ -73,7 +73,7 @@ internal static class RestoreAdvice
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
 
-    // A single member needs no new hosts, so it is the fastest way out when most hosts are lost.
+    // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
         => Survivors(advice.Facts).Where(_ => !advice.Facts.CanLock)
             .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(Position).Take(1)
@@ -198,7 +198,7 @@ internal static class RestoreAdvice
         return snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
     }
 
-    // A shared name or address only selects the snapshots that are worth a question. Their revisions say nothing about this cluster.
+    // A shared name or address only selects the snapshots to ask the operator about. Their revisions say nothing about this cluster.
     private static IEnumerable<Proposal> Unidentified(Advice advice) =>
         from snapshot in advice.Facts.Snapshots
         let topology = advice.Facts.Topology

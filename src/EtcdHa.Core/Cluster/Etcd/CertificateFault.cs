@@ -15,10 +15,7 @@ internal static class CertificateFault
     private const X509ChainStatusFlags NotOfThisCa = X509ChainStatusFlags.PartialChain
         | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotSignatureValid;
 
-    /// <summary>
-    /// Returns the chain policy for server and client certificates. Only the etcd CA is trusted. Revocation is not checked, because
-    /// kubeadm's CAs publish no revocation list.
-    /// </summary>
+    /// <summary>Trusts only the etcd CA. Revocation is not checked, because kubeadm's CAs publish no revocation list.</summary>
     public static X509ChainPolicy Policy(X509Certificate2Collection trust, string usage)
     {
         var policy = new X509ChainPolicy
@@ -40,8 +37,7 @@ internal static class CertificateFault
             return "server sent no certificate";
         }
 
-        // Do not match the host name against the certificate's common name. .NET would do so by default, but Go, and therefore etcdctl,
-        // does not.
+        // Do not match the host name against the common name. .NET does so by default, but Go, and therefore etcdctl, does not.
         string? fault = InChain(chain, now, "server")
             ?? (certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false)
                 ? null
@@ -50,8 +46,7 @@ internal static class CertificateFault
     }
 
     /// <summary>
-    /// Describes the first problem that is found in the client certificate; null if there is none. The description is used only to explain
-    /// why a server refused the certificate.
+    /// Returns the first problem of the client certificate, or null. It only explains why a server refused the certificate.
     /// </summary>
     public static string? OfClient(EtcdClientCredentials credentials, DateTimeOffset now)
     {
@@ -60,8 +55,8 @@ internal static class CertificateFault
         return chain.Build(credentials.Certificate) ? null : InChain(chain, now, "client");
     }
 
-    // Returns the first problem in a certificate chain, or null. Like etcd (Go), this method checks the chain only up to the first trusted
-    // certificate. .NET alone would require the chain to end at a self-signed certificate.
+    // Returns the first problem, or null. Like Go, this checks the chain only up to the first trusted certificate. .NET would require the
+    // chain to end at a self-signed certificate.
     private static string? InChain(X509Chain chain, DateTimeOffset now, string side)
     {
         X509ChainStatusFlags found = Flags(chain.ChainStatus);
@@ -80,8 +75,7 @@ internal static class CertificateFault
             return $"is not signed by the etcd CA (its issuer is {chain.ChainElements[0].Certificate.Issuer})";
         }
 
-        // Check the validity periods of the certificates here, because .NET's chain validation has a gap: it checks the validity period of
-        // the last certificate in a chain only if that certificate is self-signed.
+        // .NET checks the validity period of the last certificate in a chain only if that certificate is self-signed.
         if (ValidityProblem(certificates, now.UtcDateTime) is { } outOfTime)
         {
             return outOfTime;
@@ -98,8 +92,7 @@ internal static class CertificateFault
     private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses)
         => statuses.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
 
-    // Checks whether the certificate is one of the trusted certificates, by comparing all of its bytes. X509Certificate.Equals would be
-    // unsafe: it compares only the issuer and the serial number, which an attacker can copy into a forged certificate.
+    // X509Certificate.Equals would be unsafe: it compares only the issuer and the serial number, which an attacker can copy.
     private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
         => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 

@@ -7,14 +7,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Describes why a connection failed. Where etcdctl has a message for the failure, the same message is used, such as
-/// <c>connect: connection refused</c>.</summary>
+/// <summary>Describes why a connection failed, in etcdctl's words where it has any, such as <c>connect: connection refused</c>.</summary>
 internal static partial class ConnectionFault
 {
     /// <summary>The error message that etcdctl prints for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
 
-    /// <summary>Returns the error text for a failed DNS lookup.</summary>
     public static string OfLookup(Exception error, string host) => error switch
     {
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } => $"lookup {host}: no such host",
@@ -22,10 +20,7 @@ internal static partial class ConnectionFault
         _ => $"{TooLate} (looking up {host})",
     };
 
-    /// <summary>
-    /// Returns the error text for a failed TCP connection to an etcd member. If the connection failed in an SSH tunnel, this method returns
-    /// the message of the SSH exception unchanged.
-    /// </summary>
+    /// <summary>Describes a failed TCP connection. The error of an SSH tunnel is returned unchanged.</summary>
     public static string OfDial(Exception error, string host, int port)
     {
         string address = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
@@ -37,15 +32,11 @@ internal static partial class ConnectionFault
         };
     }
 
-    /// <summary>
-    /// Checks whether an exception has one of the types that a failed TLS handshake can throw. The types differ between operating systems.
-    /// </summary>
+    /// <summary>The exceptions that a failed TLS handshake can throw. They differ between operating systems.</summary>
     public static bool IsTlsError(Exception error) => error is IOException or AuthenticationException or OperationCanceledException
         or Win32Exception or CryptographicException or NotSupportedException;
 
-    /// <summary>
-    /// Describes a TLS failure that occurred during the handshake, or after the handshake but before the server's first response.
-    /// </summary>
+    /// <summary>Describes a TLS failure at any time before the server's first response.</summary>
     /// <param name="error">The exception of the TLS library, or null if the server closed the connection normally.</param>
     /// <param name="credentials">The credentials that the client presented, or null if it presented none.</param>
     public static EtcdConnectionException OfTls(
@@ -81,15 +72,13 @@ internal static partial class ConnectionFault
         { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
             or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-        // In TLS 1.2, the meaning of the handshake_failure alert depends on when it arrives. Before the client has answered the ServerHello
-        // message, the alert means that client and server have no cipher suite in common. Afterwards, it means that the client certificate
-        // is missing or was refused. TLS 1.2 has no separate alert for a missing certificate.
+        // TLS 1.2 has no separate alert for a missing certificate. Before the client has answered the ServerHello, handshake_failure means
+        // that there is no common cipher suite. Afterwards, it means that the client certificate is missing or was refused.
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        // The server sent an encrypted TLS alert after the client had sent its part of the handshake. EtcdHa cannot read the reason in an
-        // encrypted alert. Assume that the server refused the client certificate, because the server has nothing else to check at that
-        // point.
+        // An encrypted alert cannot be read. Assume that the client certificate was refused, because the server has nothing else to check
+        // at that point.
         { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
         _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
             => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,

@@ -12,7 +12,6 @@ internal sealed class EtcdClientCredentials : IDisposable
 {
     private readonly X509Certificate2Collection _clientChain = [];
 
-    /// <summary>Loads an etcd client certificate, its private key and the CAs to trust.</summary>
     /// <param name="caPem">The etcd CA certificate in PEM format, or several CA certificates during a CA rotation. All of them are trusted,
     /// as in etcd.</param>
     /// <param name="certificatePem">The client certificate in PEM format, optionally followed by intermediate CAs.</param>
@@ -63,9 +62,8 @@ internal sealed class EtcdClientCredentials : IDisposable
     internal X509Certificate2 Certificate { get; } = null!;
 
     /// <summary>
-    /// The client certificate, wrapped in an SslStreamCertificateContext. In this form, .NET always sends the certificate in the TLS
-    /// handshake. With the alternative, the ClientCertificates option, .NET sends a certificate only if the server lists its CA as
-    /// acceptable.
+    /// In this form, .NET always sends the client certificate. With the ClientCertificates option, .NET sends it only if the server lists
+    /// its CA as acceptable.
     /// </summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 
@@ -82,13 +80,12 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Imports a private key into the Windows key store of the current user. If that fails, imports the key into the machine's key store.
-    /// The user's store is unavailable when no user profile is loaded, for example in PowerShell remoting, after an SSH login with a key,
-    /// and in some scheduled tasks.
+    /// Imports a private key into the user's Windows key store, or else into the machine's. The user's store is unavailable without a user
+    /// profile: in PowerShell remoting, after an SSH login with a key, and in some scheduled tasks.
     /// </summary>
     internal static X509Certificate2 ImportIntoKeyStore(Func<X509KeyStorageFlags, X509Certificate2> import)
     {
-        // The PersistKeySet flag is omitted on purpose, so that Windows deletes the imported private key when the certificate is disposed.
+        // PersistKeySet is omitted, so that Windows deletes the private key when the certificate is disposed.
         try
         {
             return import(X509KeyStorageFlags.UserKeySet);
@@ -100,9 +97,8 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Creates the error for a client private key that could not be loaded. The cause is either an invalid key or a failure of the
-    /// operating system, and .NET throws the same exceptions for both. This method therefore validates the key itself to determine the
-    /// cause.
+    /// .NET throws the same exceptions for an invalid key and for a failure of the operating system, so this method validates the key
+    /// itself to find the cause.
     /// </summary>
     internal static EtcdCertificateException KeyError(Exception error, X509Certificate2 certificate, ReadOnlySpan<char> keyPem)
     {
@@ -141,10 +137,7 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>
-    /// Copies a certificate, and stores the copy's private key in a Windows key store. Schannel, the TLS library of Windows, cannot use a
-    /// private key that exists only in memory. The copy is made by exporting and importing the certificate as PKCS#12.
-    /// </summary>
+    /// <summary>Returns a copy whose private key is in a Windows key store. Schannel cannot use a key that exists only in memory.</summary>
     private static X509Certificate2 ForSchannel(X509Certificate2 certificate)
     {
         byte[]? pkcs12 = null;

@@ -15,8 +15,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </summary>
 internal sealed partial class EtcdConnection : IDisposable
 {
-    // The maximum size of a response from a member. The responses that EtcdHa requests from etcd are small. The limit protects EtcdHa from
-    // running out of memory if the server is not etcd and sends a huge response.
+    // etcd's responses are small. The limit protects the memory from a server that is not etcd.
     private const int MaxAnswerBytes = 1024 * 1024;
 
     private readonly SslStream _stream;
@@ -57,7 +56,6 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>The expiry time of the member's server certificate.</summary>
     public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
 
-    /// <summary>Opens an HTTP/2 connection over TLS to an etcd member.</summary>
     /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
     /// connecting.</exception>
     public static async Task<EtcdConnection> OpenAsync(
@@ -104,9 +102,8 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Checks whether an etcd member accepts a client certificate on its client port or peer port. The method requests /version and waits
-    /// for the response. A successful handshake is not enough: with TLS 1.3, a server rejects a certificate only after the handshake
-    /// appears complete to the client.
+    /// Checks whether a member accepts a client certificate on its client or peer port. This needs a request, because with TLS 1.3 the
+    /// server rejects a certificate only after the handshake appears complete to the client.
     /// </summary>
     /// <returns>False if the server closed the connection.</returns>
     /// <exception cref="EtcdConnectionException">The server is unreachable, timed out, or has an untrusted certificate.</exception>
@@ -129,8 +126,7 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Asks a member for etcd's cluster version, such as <c>3.5.0</c>. The cluster version is the lowest etcd version among the members.
-    /// This method requests /version over HTTP, because the gRPC API does not report the cluster version.
+    /// Returns the cluster version, such as <c>3.5.0</c>: the lowest etcd version among the members. The gRPC API does not report it.
     /// </summary>
     /// <returns>Null if the member did not report the cluster version.</returns>
     /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
@@ -161,7 +157,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    // Builds a GET request. The request uses HTTP/1.0, so that the server does not send a long response in chunked encoding.
+    // HTTP/1.0 prevents chunked encoding of a long response.
     private static byte[] Request(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\nHost: etcd\r\n\r\n");
 
     [GeneratedRegex("\"etcdcluster\":\"([0-9.]+)\"", RegexOptions.CultureInvariant)]
@@ -170,7 +166,6 @@ internal sealed partial class EtcdConnection : IDisposable
     [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
     private static partial Regex CommandLine();
 
-    // Connects to a member, sends the given request bytes if there are any, and waits for the first byte from the member.
     private static async Task RequireAnswerAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
         CancellationToken cancellation)
@@ -231,7 +226,6 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Opens a TCP connection to an etcd endpoint, either directly or through an SSH tunnel.</summary>
     /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
     internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
     {
@@ -271,8 +265,8 @@ internal sealed partial class EtcdConnection : IDisposable
 
         try
         {
-            // Run the DNS lookup on a dedicated thread. On Linux, .NET's asynchronous lookup blocks a thread pool thread, so a DNS server
-            // that does not respond could use up the thread pool.
+            // On Linux, .NET's asynchronous lookup blocks a thread pool thread, so a DNS server that does not respond could use up the
+            // pool.
             return await Task.Factory.StartNew(
                 () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .WaitAsync(cancellation);
@@ -283,10 +277,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>
-    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Only the first call of this method
-    /// succeeds, so the handler cannot reconnect after the connection is lost.
-    /// </summary>
+    /// <summary>Only the first call succeeds, so the HTTP handler cannot reconnect after the connection is lost.</summary>
     private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)
         : ValueTask.FromException<Stream>(new IOException("connection lost"));

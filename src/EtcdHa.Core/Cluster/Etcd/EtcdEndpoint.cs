@@ -3,7 +3,6 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>A member's client URL and the method of connecting to it.</summary>
 internal sealed record EtcdEndpoint
 {
-    /// <summary>Creates the endpoint of one etcd member from the member's client URL.</summary>
     /// <param name="clientUrl">An https URL of a host and a port, such as <c>https://10.0.0.6:2379</c>.</param>
     /// <param name="dial">Connects to the URL's host and port, for example through SSH; null for a direct TCP connection. In both cases,
     /// the server certificate must be valid for the URL's host.</param>
@@ -20,7 +19,6 @@ internal sealed record EtcdEndpoint
         Dial = dial;
     }
 
-    /// <summary>The client URL. The server certificate must be valid for the URL's host.</summary>
     public Uri ClientUrl { get; }
 
     public Func<string, int, CancellationToken, Task<Stream>>? Dial { get; }

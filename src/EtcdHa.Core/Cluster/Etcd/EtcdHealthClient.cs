@@ -12,9 +12,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <param name="clock">The clock for the command timeout; null for the system clock.</param>
 internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
-    /// <summary>
-    /// The default timeout of a request to etcd: 5 seconds, the same as the default of etcdctl's <c>--command-timeout</c>.
-    /// </summary>
+    /// <summary>The same as the default of etcdctl's <c>--command-timeout</c>.</summary>
     public static readonly TimeSpan DefaultCommandTimeout = TimeSpan.FromSeconds(5);
 
     private const string NoLeader = "etcdserver: no leader";
@@ -195,9 +193,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Checks a member's health with a linearizable read of the etcd key "health". The read asks only for the number of matching keys, so
-    /// it never fetches a value that a user stored. The read is retried during a leader election. On a learner, a serializable read is used
-    /// instead.
+    /// Checks health with a linearizable read, or a serializable one on a learner, and retries during an election. The read only counts
+    /// keys, so it never fetches a value that a user stored.
     /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
@@ -213,8 +210,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
                 {
-                    // A member that answers the health check's read with "permission denied" counts as healthy, because etcd needs a quorum
-                    // to check the permission.
+                    // "Permission denied" counts as healthy, because etcd needs a quorum to check the permission.
                     return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
                 }
                 catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
@@ -238,9 +234,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Requests a member's status in parallel with the member's health check. If the health check is close to timing out, this method
-    /// requests the status a second time, because the first answer may be outdated by then. For example, a leader that has lost its
-    /// followers still reports itself as leader until an election timeout has passed.
+    /// Requests the status a second time if the health check is about to time out, because the first answer may be outdated. For example, a
+    /// leader that has lost its followers still reports itself as leader until an election timeout has passed.
     /// </summary>
     private static async Task<StatusOutcome> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
@@ -267,8 +262,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    // Adds the cluster's active etcd alarms to a member's health check result. If the member does not implement etcd's alarm API, the
-    // cluster is treated as having no alarms.
+    // A member that does not implement the alarm API counts as having no alarms.
     private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
         EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
     {
@@ -301,7 +295,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 
-    // Whether a gRPC error was caused by the network connection rather than returned by etcd. Only connection errors have a DebugException.
+    // Only connection errors have a DebugException; errors that etcd returns have none.
     private static bool IsTransport(RpcException error) => error.Status.DebugException is not null;
 
     private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable

@@ -10,18 +10,12 @@ internal static class EtcdHealthText
 
     private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
-    /// <summary>
-    /// Formats a health result as one line, like <c>etcdctl endpoint health -w simple</c>. The error text may be more detailed than
-    /// etcdctl's.
-    /// </summary>
+    /// <summary>Formats a result like <c>etcdctl endpoint health -w simple</c>. The error may be more detailed than etcdctl's.</summary>
     public static string Simple(EtcdEndpointHealth row) => row.Healthy
         ? $"{row.Endpoint} is healthy: successfully committed proposal: took = {Duration(row.Took)}"
         : $"{row.Endpoint} is unhealthy: failed to commit proposal: {Error(row)}";
 
-    /// <summary>
-    /// Returns the error text of an endpoint's health result as etcdctl prints it. If the text is a list of alarms, it ends with a space,
-    /// as in etcdctl.
-    /// </summary>
+    /// <summary>A list of alarms ends with a space, as in etcdctl.</summary>
     internal static string Error(EtcdEndpointHealth row) =>
         row.Error.StartsWith(ActiveAlarms, StringComparison.Ordinal) ? row.Error.TrimEnd() + ' ' : row.Error;
 
@@ -66,10 +60,7 @@ internal static class EtcdHealthText
         return $"{number} {SizeUnits[unit]}";
     }
 
-    /// <summary>
-    /// Converts an alarm type from its number in etcd's protocol to its name, such as NOSPACE. Returns UNKNOWN if etcdctl has no name for
-    /// the number.
-    /// </summary>
+    /// <summary>Returns etcdctl's name for an alarm type of etcd's protocol.</summary>
     internal static string Alarm(int type) => type switch
     {
         1 => "NOSPACE",

@@ -7,20 +7,18 @@ using Grpc.Core;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>A gRPC request to one member. The same request works over a direct connection and through SSH.</summary>
-/// <param name="ErrorId">The error ID of the <see cref="EtcdClusterException"/> that is thrown if the request fails. The error message has
-/// two arguments: the endpoint and the reason.</param>
-/// <param name="Name">A name of one or two words for the request, shown in the timeout message.</param>
+/// <param name="ErrorId">The ID of the <see cref="EtcdClusterException"/> for a failed request. Its message takes the endpoint and the
+/// reason.</param>
+/// <param name="Name">One or two words for the timeout message.</param>
 internal sealed record EtcdCall<T>(
     EtcdError ErrorId, string Name, TimeSpan Timeout, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
 
 /// <summary>etcd's maintenance requests, such as defragmentation, compaction and alarms.</summary>
 internal static class EtcdMaintenance
 {
-    // The timeout of defragmentation and compaction. Both read or write the whole database, which may be as large as 8 GiB, etcd's
-    // recommended maximum.
+    // Defragmentation and compaction process the whole database, which may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan FullDatabaseTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Lists the active alarms, each with the ID of the affected member.</summary>
     public static EtcdCall<IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)>> Alarms { get; } = new(
         EtcdError.AlarmListFailed, "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
@@ -38,8 +36,8 @@ internal static class EtcdMaintenance
     });
 
     /// <summary>
-    /// A request that verifies that etcd accepts writes, without storing a key. The request creates a lease and revokes it again. This is a
-    /// valid test, because etcd refuses new leases whenever it refuses writes. Returns the member's current revision.
+    /// Verifies that etcd accepts writes, without storing a key: etcd refuses new leases whenever it refuses writes. Returns the member's
+    /// current revision.
     /// </summary>
     public static EtcdCall<long> Write { get; } = new(
         EtcdError.ClusterNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
@@ -49,15 +47,11 @@ internal static class EtcdMaintenance
             return lease.Header.Revision;
         });
 
-    /// <summary>
-    /// A request that groups etcd's keys by their first two path segments, such as <c>/registry/events</c>, and counts the keys in each
-    /// group. The largest group is returned first.
-    /// </summary>
+    /// <summary>Counts the keys by their first two path segments, such as <c>/registry/events</c>. The largest group comes first.</summary>
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // The maximum number of distinct etcd key prefixes for which keys are counted. Kubernetes uses only about 100 prefixes. If a
-            // database exceeds this maximum, its keys are not organized by prefix, so the counts would be useless.
+            // Kubernetes uses about 100 prefixes. A database above this limit is not organized by prefix, so the counts are useless.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -68,9 +62,8 @@ internal static class EtcdMaintenance
                 int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
-                // Compute the etcd key at which the search for the next prefix starts. To skip all keys under "prefix/", start at
-                // "prefix0", because '0' sorts directly after '/'. If the current key has no prefix, skip only that key, by appending a
-                // zero byte to it.
+                // To skip all keys under "prefix/", continue at "prefix0", because '0' sorts directly after '/'. To skip a key without a
+                // prefix, append a zero byte.
                 from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
                 var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
                 found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));
@@ -98,9 +91,7 @@ internal static class EtcdMaintenance
             return true;
         });
 
-    /// <summary>
-    /// Compacts old revisions and waits until they are removed from the member's disk. Returns the oldest remaining revision.
-    /// </summary>
+    /// <summary>Compacts old revisions and waits until they are removed from disk. Returns the oldest remaining revision.</summary>
     /// <param name="keep">The number of recent revisions to keep.</param>
     public static EtcdCall<long> Compact(long keep)
         => new(EtcdError.CompactionFailed, "compact", FullDatabaseTimeout, async (connection, limit) =>
@@ -114,7 +105,7 @@ internal static class EtcdMaintenance
         catch (RpcException e)
             when (e.StatusCode == StatusCode.OutOfRange && e.Status.Detail.Contains("compacted", StringComparison.Ordinal))
         {
-            // Ignore the error: the API server or an earlier EtcdHa command has already compacted etcd's history up to this revision.
+            // The API server or an earlier command has already compacted up to this revision.
         }
 
         return revision;

@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Copies the fields of etcd's Status response into a member's health check result. A field that the member's etcd version does not report
-/// is set to null, never to zero. For example, etcd 3.3 reports no applied Raft index, and only etcd 3.6 reports the database quota.
+/// Copies etcd's Status response into a health result. A field that the etcd version does not report is null, never zero. For example, etcd
+/// 3.3 reports no applied Raft index, and only etcd 3.6 reports the quota.
 /// </summary>
 internal static class EtcdStatus
 {
@@ -43,9 +43,7 @@ internal static class EtcdStatus
         };
     }
 
-    /// <summary>
-    /// Sets <c>ClusterRaftIndex</c> in each health result to the highest Raft index that any member of the same cluster reported.
-    /// </summary>
+    /// <summary>Sets <c>ClusterRaftIndex</c> to the highest Raft index that any member of the same cluster reported.</summary>
     public static IEnumerable<EtcdEndpointHealth> Compare(IReadOnlyCollection<EtcdEndpointHealth> rows) => rows.Select(
         row => row with { ClusterRaftIndex = rows.Where(other => other.ClusterId == row.ClusterId).Max(other => other.RaftIndex) });
 
@@ -75,8 +73,7 @@ internal static class EtcdStatus
         return row;
     }
 
-    // Returns the target version of an etcd downgrade, or null if no downgrade is enabled. The "enabled" field must be checked, because
-    // etcd may still report a target version after a downgrade was canceled or completed.
+    // Null if no downgrade is enabled. etcd may still report a target version after a downgrade was canceled or completed.
     private static string? DowngradeTarget(ByteString downgrade)
     {
         (bool isEnabled, string? version) = (false, null);

@@ -4,8 +4,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Formats health results in the same way as etcdctl v2 and v3, and provides the exit code that etcdctl would return. The only difference
-/// is that error messages may be more detailed than in etcdctl. The formats come from these etcd source files:
+/// Reproduces the health output and the exit code of etcdctl v2 and v3, except that errors may be more detailed. The formats come from
 /// etcdctl/ctlv2/command/cluster_health.go, etcdctl/ctlv3/command/ep_command.go and printer*.go.
 /// </summary>
 internal static class EtcdctlReport
@@ -13,10 +12,7 @@ internal static class EtcdctlReport
     private const int UnhealthyV2 = 5; // etcdctl 2: ExitClusterNotHealthy
     private const int UnhealthyV3 = 1;
 
-    /// <summary>
-    /// Formats health results like the output of <c>etcdctl cluster-health</c>. As in etcdctl, the members are listed in order of member
-    /// ID, followed by the health of the whole cluster.
-    /// </summary>
+    /// <summary>Formats results like <c>etcdctl cluster-health</c>, which sorts the members by ID.</summary>
     /// <param name="rows">One result per member. An empty list is reported as an unavailable cluster.</param>
     public static EtcdHealthReport V2(IReadOnlyList<EtcdEndpointHealth> rows)
     {
@@ -37,8 +33,8 @@ internal static class EtcdctlReport
     }
 
     /// <summary>
-    /// Formats health results like the output of <c>etcdctl endpoint health</c>. The endpoints are listed in the order of
-    /// <paramref name="rows"/>, whereas etcdctl lists them in the order in which they respond.
+    /// Formats results like <c>etcdctl endpoint health</c>, but in the order of <paramref name="rows"/>. etcdctl lists the endpoints in the
+    /// order in which they respond.
     /// </summary>
     /// <param name="rows">One result per endpoint. An empty list is reported as an unhealthy cluster.</param>
     public static EtcdHealthReport V3(IReadOnlyList<EtcdEndpointHealth> rows, EtcdHealthOutput output)
@@ -66,8 +62,7 @@ internal static class EtcdctlReport
         };
     }
 
-    // Returns the lines that etcdctl v2 prints for one member. etcdctl v2 requests /health on the member's client port, and reports the
-    // member as healthy, unhealthy or unreachable.
+    // etcdctl v2 requests /health on the client port, and reports the member as healthy, unhealthy or unreachable.
     private static IEnumerable<string> MemberLines(EtcdEndpointHealth row, string id)
     {
         if (row.Healthy)
@@ -86,9 +81,7 @@ internal static class EtcdctlReport
         }
     }
 
-    // Returns the member ID to print in the health output. An unreachable member cannot report its own ID. For such a member, this method
-    // computes the ID from the topology, with the formula that etcd uses for a new cluster. (etcdctl would ask the other members instead.)
-    // If the ID cannot be computed, the result is the member's name or "unknown".
+    // An unreachable member cannot report its ID, so it is computed as etcd does at bootstrap. etcdctl queries the other members instead.
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

@@ -19,6 +19,6 @@ internal static class EtcdctlTable
 
     private static string Row(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
 
-    // Centers text in a table cell. If the spaces cannot be split evenly, the extra space goes to the right, as in etcdctl's tables.
+    // An odd space goes to the right, as in etcdctl's tables.
     private static string Centred(string text, int width) => text.PadLeft(text.Length + ((width - text.Length) / 2)).PadRight(width);
 }

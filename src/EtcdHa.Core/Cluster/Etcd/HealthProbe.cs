@@ -19,11 +19,10 @@ internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Ti
 internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
 {
-    // The timeout for a direct connection to a member's client port. It is short, so that there is time left to retry through SSH if a
-    // firewall drops the packets.
+    // Short, so that there is time left to retry through SSH if a firewall drops the packets.
     public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
 
-    // The timeout of a hash request. Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
+    // Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
@@ -46,9 +45,8 @@ internal sealed class HealthProbe(
     }
 
     /// <summary>
-    /// Checks the health of a member that is not in the topology. If necessary, the request is sent through SSH tunnels to the topology's
-    /// hosts. A response is accepted only if it contains this member's ID, because a client URL such as https://127.0.0.1:2379 reaches a
-    /// different member from each host.
+    /// Checks the health of a member that is not in the topology, if necessary through the topology's hosts. A response counts only if it
+    /// has this member's ID, because a URL such as https://127.0.0.1:2379 reaches a different member from each host.
     /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
@@ -56,8 +54,7 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Query the member's client URL through the SSH tunnel of every host. Send these queries in parallel, so that an unresponsive
-            // host causes no delay. Return the first response that contains the ID of the member being checked.
+            // Query through all hosts in parallel, so that an unresponsive host causes no delay.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
@@ -88,7 +85,6 @@ internal sealed class HealthProbe(
             endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Timeout, cancellationToken),
             cancellationToken);
 
-    /// <summary>Asks the current leader to transfer the leadership to the member with the given ID.</summary>
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task MoveLeaderAsync(
@@ -103,9 +99,6 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>
-    /// Asks the given member to change etcd's member list: to add, promote or remove a member, or to update a member's peer URL.
-    /// </summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task ChangeMembersAsync(
@@ -120,7 +113,6 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>Returns the hash of a member's data at the given revision.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<EtcdDataHash> HashAsync(
@@ -131,7 +123,7 @@ internal sealed class HealthProbe(
             endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTimeout, cancellationToken),
             cancellationToken);
 
-    /// <summary>Queries a member for etcd's cluster version. Returns null if the member does not report that version.</summary>
+    /// <summary>Returns null if the member does not report the cluster version.</summary>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<string?> ClusterVersionAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
@@ -195,7 +187,6 @@ internal sealed class HealthProbe(
         }
     }
 
-    /// <summary>Downloads a snapshot from a member into a stream.</summary>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task SaveSnapshotAsync(
@@ -211,8 +202,7 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>Sends an etcd API request to one member.</summary>
-    /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
+    /// <exception cref="EtcdClusterException">The request failed, with the error ID of <paramref name="call"/>.</exception>
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)

@@ -27,8 +27,7 @@ internal static class HealthWait
 
             await waiting(rows, waited);
 
-            // Use the longest pause between health checks if an unhealthy member is being checked through SSH. Each check may cause a
-            // failed SSH login, and the host may block the workstation after too many failed logins.
+            // Each check through SSH may be a failed login, and a host may block the workstation after too many of them.
             double pause = rows.Any(row => row.From is not null && !row.Healthy) ? LongestPause
                 : Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
             await poll.PauseAsync(TimeSpan.FromMilliseconds(pause), cancellationToken);

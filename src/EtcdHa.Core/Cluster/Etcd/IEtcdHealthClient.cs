@@ -1,16 +1,15 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Sends requests to running etcd members. This is an interface so that the code that waits for members and reports their health can be
-/// tested without etcd.
+/// Sends requests to one etcd endpoint; tests replace it to run without etcd. This folder has the gRPC client, the diagnosis of connection
+/// and TLS failures, and etcdctl's output formats.
 /// </summary>
 internal interface IEtcdHealthClient
 {
     /// <summary>
-    /// Checks the health of one etcd endpoint over a new connection, like <c>etcdctl endpoint health</c> in etcd 3.5 and later. The
-    /// endpoint is healthy if a linearizable read succeeds (or returns "permission denied") and the cluster has no alarm. Unlike etcdctl
-    /// 3.4, this method also takes alarms into account for etcd 3.4 members. The returned object includes the member's status, even if the
-    /// cluster has no quorum.
+    /// Checks an endpoint over a new connection, like <c>etcdctl endpoint health</c> in etcd 3.5 and later. It is healthy if a linearizable
+    /// read succeeds or returns "permission denied", and the cluster has no alarm. Unlike in etcdctl 3.4, alarms also count for etcd 3.4.
+    /// The result includes the member's status even without a quorum.
     /// </summary>
     /// <param name="commandTimeout">The timeout of the whole check: more than zero, at most one day. Null means 5 s, as in etcdctl.</param>
     /// <returns>The health of the endpoint. A failed check does not throw; it sets <see cref="EtcdEndpointHealth.Error"/>.</returns>
@@ -21,9 +20,9 @@ internal interface IEtcdHealthClient
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Returns the cluster's member list as one member knows it, like etcdctl's <c>--cluster</c> option. The call works without quorum, so
-    /// a partitioned member may return a stale list. To get a current list on any etcd version, call this method directly after a
-    /// successful health check. The health check's linearizable read brings the member up to date.
+    /// Returns the member list as one member knows it, like etcdctl's <c>--cluster</c> option. This works without a quorum, so the list may
+    /// be stale. For a current list on any etcd version, call this directly after a successful health check, whose linearizable read brings
+    /// the member up to date.
     /// </summary>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>: the member did not respond, or returned an error.</exception>
@@ -44,10 +43,7 @@ internal interface IEtcdHealthClient
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Sends a membership change to one member, without retries. The member can be any voting member, because etcd forwards the change to
-    /// the leader.
-    /// </summary>
+    /// <summary>Sends a membership change to any voter, without retries. etcd forwards it to the leader.</summary>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the member returned an error, or the call timed out. After a
     /// timeout the change may still have been applied.</exception>
@@ -80,7 +76,6 @@ internal interface IEtcdHealthClient
         Action<long, long>? progress = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Sends a request, such as a maintenance request, to a member.</summary>
     /// <exception cref="EtcdClusterException">The request timed out or failed. The error ID comes from <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default);

@@ -5,8 +5,7 @@ using ClusterClient = Etcdserverpb.Cluster.ClusterClient;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// A request that changes etcd's member list. etcd may apply the request even though its response is lost. Each request type can therefore
-/// check the member list to see whether the change has already been applied.
+/// A change to etcd's member list. etcd may apply it even though the response is lost, so each change can check whether it is done.
 /// </summary>
 internal abstract record MemberChange
 {
@@ -17,10 +16,7 @@ internal abstract record MemberChange
     private protected static ulong Number(string id) => ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }
 
-/// <summary>
-/// A request that adds a member as a learner. Do not send it to etcd 3.3 or older: those versions do not support learners, and would add
-/// the member as a voter.
-/// </summary>
+/// <summary>Adds a learner. Do not send it to etcd 3.3 or older, which has no learners and would add a voter.</summary>
 internal sealed record LearnerAdded(string PeerUrl) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.PeerUrls.Contains(PeerUrl));
@@ -43,8 +39,8 @@ internal sealed record LearnerPromoted(string Id) : MemberChange
 }
 
 /// <summary>
-/// A request that changes a member's peer URL. Send it only for a voting member, because some etcd 3.5 and 3.6 releases promote a learner
-/// to a voter when its peer URL is changed.
+/// Changes a member's peer URL. Send it only for a voter, because some etcd 3.5 and 3.6 releases promote a learner when its peer URL
+/// changes.
 /// </summary>
 internal sealed record MemberMoved(string Id, string PeerUrl) : MemberChange
 {

@@ -8,8 +8,6 @@ internal sealed class MetricsPage
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
     private readonly MetricsPage? _earlier;
 
-    /// <summary>Parses one scrape of an etcd member's Prometheus metrics.</summary>
-    /// <param name="text">The metrics text.</param>
     /// <param name="at">The time of the scrape, by the host's clock.</param>
     /// <param name="earlier">An earlier scrape of the same etcd process. Counters are measured from that scrape; if null, they are measured
     /// from the start of the process.</param>
@@ -33,9 +31,7 @@ internal sealed class MetricsPage
     private DateTimeOffset At { get; }
 
     /// <summary>
-    /// The period during which the events in etcd's counter metrics were counted. If the caller supplied an earlier metrics scrape as a
-    /// baseline, the period starts at that scrape. Without a baseline, the period starts when etcd started. The value is null if there is
-    /// no baseline and etcd does not report its start time.
+    /// The period that the counters cover: since the earlier scrape, or else since etcd started. Null if neither time is known.
     /// </summary>
     public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
@@ -44,9 +40,7 @@ internal sealed class MetricsPage
     /// <summary>Returns the value of a gauge; null if this etcd does not report the metric.</summary>
     public double? Gauge(string name) => _values.TryGetValue(name, out double value) ? value : null;
 
-    /// <summary>
-    /// Returns how much a counter has increased since the earlier scrape, or since etcd started if there is no earlier scrape.
-    /// </summary>
+    /// <summary>Returns a counter's increase since the earlier scrape, or else since etcd started.</summary>
     public double? Count(string name) => Gauge(name) - (_earlier?.Gauge(name) ?? 0);
 
     /// <summary>Returns the distinct values that a label has in a metric, such as the peer IDs in the label <c>To</c>.</summary>
@@ -57,10 +51,7 @@ internal sealed class MetricsPage
             .Select(key => key[start.Length..key.IndexOf('"', start.Length)]).Distinct();
     }
 
-    /// <summary>
-    /// Returns the 99th percentile, in seconds, of a histogram metric; null if the histogram has no samples. The value is computed like
-    /// Prometheus' histogram_quantile.
-    /// </summary>
+    /// <summary>Returns the 99th percentile in seconds, like Prometheus' histogram_quantile; null if there are no samples.</summary>
     /// <param name="label">The label that selects one series of the histogram, followed by a comma, such as <c>To="1234",</c>. Empty if the
     /// histogram has no label except <c>le</c>.</param>
     public double? Percentile99(string histogram, string label = "")

@@ -4,9 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Reads the certificate that etcd presents on its client port or peer port. In the TLS handshake, etcd sends its own certificate before it
-/// asks for a client certificate. Reading etcd's certificate therefore needs no client certificate. It also works if the cluster has no
-/// quorum.
+/// Reads the certificate on etcd's client or peer port. This needs neither a quorum nor a client certificate, because etcd sends its own
+/// certificate first.
 /// </summary>
 internal static class ServedCertificate
 {
@@ -30,8 +29,8 @@ internal static class ServedCertificate
                 shown = string.Concat(all.DistinctBy(c => c.Thumbprint).Select(c => c.ExportCertificatePem() + "\n"));
                 return true;
             },
-            // Capture the server's certificate in this callback too, because the certificate validation callback may never run. With TLS
-            // 1.2, the server rejects a client that has no certificate before the client calls its validation callback.
+            // With TLS 1.2, the server rejects a client without a certificate before the validation callback runs. So capture the server's
+            // certificate here too.
             LocalCertificateSelectionCallback = (_, _, _, certificate, _) =>
             {
                 shown ??= (certificate as X509Certificate2)?.ExportCertificatePem();

@@ -3,7 +3,6 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>Why a TLS connection failed.</summary>
 internal enum TlsFailure
 {
-    /// <summary>The TLS connection timed out.</summary>
     TimedOut,
 
     /// <summary>The server responded with a protocol other than TLS.</summary>
@@ -13,9 +12,8 @@ internal enum TlsFailure
     CertificateRefused,
 
     /// <summary>
-    /// The server received the client certificate and then disconnected without a TLS alert. EtcdHa assumes that the server rejected the
-    /// certificate, because a rejection does not always produce a visible alert. The alert can be lost when the connection is reset. Also,
-    /// etcd sends no alert if a peer certificate does not match the client's IP address.
+    /// The server received the client certificate and disconnected without an alert. This counts as a rejection, because a reset can lose
+    /// the alert, and etcd sends none if a peer certificate does not match the client's IP address.
     /// </summary>
     ClosedAfterCertificate,
 
@@ -25,6 +23,6 @@ internal enum TlsFailure
     /// <summary>The server disconnected before it received the client certificate.</summary>
     Closed,
 
-    /// <summary>The TLS connection failed because of an error in the workstation's TLS library. The server reported no error.</summary>
+    /// <summary>The workstation's TLS library failed. The server reported no error.</summary>
     Local,
 }

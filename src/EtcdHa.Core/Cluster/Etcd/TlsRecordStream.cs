@@ -1,13 +1,12 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Wraps the network stream of a TLS client, and detects TLS alerts by reading the headers of the server's records. The TLS library's own
-/// errors cannot be used for this, because OpenSSL, Schannel and Apple's TLS each report an alert differently.
+/// Wraps a TLS client's network stream, and detects alerts in the server's records. The TLS library's errors are not enough, because
+/// OpenSSL, Schannel and Apple's TLS each report an alert differently.
 /// </summary>
 internal sealed class TlsRecordStream(Stream inner) : Stream
 {
-    // The length of a TLS record header in bytes: one for the content type, two for the version and two for the record length (RFC 8446,
-    // section 5.1).
+    // One byte for the content type, two for the version and two for the length (RFC 8446, section 5.1).
     private const int HeaderLength = 5;
     private const byte ChangeCipherSpec = 20;
     private const byte AlertRecord = 21;
@@ -31,17 +30,14 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     public TlsAlert? Alert { get; private set; }
 
     /// <summary>
-    /// Whether the server's last TLS record looks like an encrypted alert. A server that closes the connection normally sends a record that
-    /// looks the same. A true value therefore indicates a failure only if the TLS library has also thrown an exception.
+    /// Whether the server's last record looks like an encrypted alert. A normal close looks the same, so this indicates a failure only if
+    /// the TLS library has also thrown.
     /// </summary>
     public bool EndsWithEncryptedAlert { get; private set; }
 
-    /// <summary>Whether the server has sent a TLS handshake record.</summary>
     public bool HasServerHello { get; private set; }
 
-    /// <summary>
-    /// Whether the client has replied to the server's first TLS handshake messages. The client's reply includes its client certificate.
-    /// </summary>
+    /// <summary>Whether the client has replied to the server's first handshake messages. The reply includes its certificate.</summary>
     public bool HasClientAnswered { get; private set; }
 
     /// <summary>True if the server closed the connection, or the connection broke.</summary>
@@ -61,8 +57,7 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
         {
             int count = await inner.ReadAsync(buffer, cancellationToken);
 
-            // A read that returns zero bytes means that the connection was closed. The exception is a read into a zero-length buffer, which
-            // SslStream uses to wait for data.
+            // SslStream reads into an empty buffer to wait for data. That does not mean that the connection was closed.
             IsClosed |= count == 0 && !buffer.IsEmpty;
             Inspect(buffer.Span[..count]);
             return count;

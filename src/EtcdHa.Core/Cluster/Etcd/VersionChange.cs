@@ -3,12 +3,12 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The etcd API calls that EtcdHa uses to prepare an upgrade or a downgrade of etcd.</summary>
+/// <summary>The requests that prepare an upgrade or a downgrade.</summary>
 internal static class VersionChange
 {
     /// <summary>
-    /// Checks whether etcd authentication is enabled, by trying to log in with an empty user name. etcd's AuthStatus call is not used,
-    /// because etcd 3.4 lacks that call and later versions allow it only for the root user.
+    /// Tries to log in with an empty user name. AuthStatus is not used, because etcd 3.4 lacks it and later versions allow it only for
+    /// root.
     /// </summary>
     public static EtcdCall<bool> IsAuthenticationOn { get; } = new(
         EtcdError.AuthenticationStatusUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
@@ -24,17 +24,15 @@ internal static class VersionChange
             }
         });
 
-    /// <summary>Checks whether the cluster can be downgraded to the given etcd version. Changes nothing.</summary>
-    /// <param name="target">The etcd minor version to downgrade to, such as <c>3.5</c>. It must be exactly one minor version below the
-    /// cluster's current etcd version.</param>
+    /// <summary>Checks whether the cluster can be downgraded. Changes nothing.</summary>
+    /// <param name="target">The minor version directly below the cluster's, such as <c>3.5</c>.</param>
     public static EtcdCall<bool> ValidateDowngrade(string target)
         => Downgrade(DowngradeRequest.Types.DowngradeAction.Validate, target);
 
     /// <summary>
-    /// Enables or cancels an etcd downgrade. When a downgrade is enabled, etcd lowers its cluster version and migrates its data to the
-    /// format of the older etcd version.
+    /// Enables or cancels a downgrade. When it is enabled, etcd lowers its cluster version and migrates its data to the older format.
     /// </summary>
-    /// <param name="target">The etcd minor version to downgrade to, such as <c>3.5</c>. Null cancels the downgrade.</param>
+    /// <param name="target">A minor version, such as <c>3.5</c>. Null cancels the downgrade.</param>
     public static EtcdCall<bool> SetDowngrade(string? target) => Downgrade(
         target is null ? DowngradeRequest.Types.DowngradeAction.Cancel : DowngradeRequest.Types.DowngradeAction.Enable, target ?? "");
 

@@ -6,14 +6,14 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Observes the state of a running cluster and returns it as a <see cref="ClusterView"/>. The observer queries all members, and inspects
-/// their hosts where needed. It also tracks how long the cluster's state has been unchanged.
+/// Queries all members, and their hosts where needed, into a <see cref="ClusterView"/>. It also tracks how long the state has been
+/// unchanged.
 /// </summary>
 /// <param name="hosts">The SSH sessions to the hosts. If null, no host is inspected, and the state of an unresponsive member stays
 /// unknown.</param>
 internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock)
 {
-    // The maximum number of members that is accepted in a member list from etcd. A longer or empty list is treated as invalid.
+    // A longer or empty member list is treated as invalid.
     private const int MaxMembers = 64;
 
     private static readonly TimeSpan PromptResponseTime = TimeSpan.FromSeconds(1);
@@ -23,16 +23,12 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
     private (ClusterView View, long At)? _last;
 
-    /// <summary>Forgets the last observed cluster state. This restarts the measurement of how long the cluster has been stable.</summary>
+    /// <summary>Restarts the measurement of how long the cluster has been stable.</summary>
     public void Reset() => _last = null;
 
-    /// <summary>
-    /// Records that EtcdHa has asked etcd to transfer the leadership to the given member. The transfer starts a new Raft term. Without this
-    /// record, the quorum guard would mistake the new term for a sign that the cluster is unstable.
-    /// </summary>
+    /// <summary>Records a requested leadership transfer, so that its new Raft term does not count as instability.</summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
-    /// <summary>Queries all members and returns the current state of the cluster.</summary>
     /// <param name="disrupted">The members that are about to be stopped or restarted. Their hosts are always inspected. The other hosts are
     /// inspected only if a member does not respond promptly.</param>
     public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disrupted, CancellationToken cancellationToken)
@@ -61,8 +57,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     public async Task<ClusterView> ViewOfAsync(
         IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
     {
-        // Determine the cluster ID. If the members report different IDs, prefer the topology's ID, and then the ID that is most common
-        // among the members that have a quorum.
+        // If the cluster IDs differ, prefer the topology's, and then the most common one among the members that have a quorum.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId)
             .MaxBy(g => (g.Key == topology.ClusterId, g.Count()))?.Key;
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
@@ -73,8 +68,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             ? [.. topology.Members.Select(m => WithoutList(m, rows.First(r => r.Member == m), seen, clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
-        // Sort the entries of etcd's member list in the order of the topology. If two entries match the same topology member, put the
-        // healthy entry first, because later code uses the first matching entry.
+        // If two entries match the same topology member, the healthy one comes first, because later code uses the first match.
         members =
         [
             .. members.OrderBy(m => m.Member is null ? order.Length : Array.IndexOf(order, m.Member))
@@ -110,9 +104,8 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Finds the topology member that corresponds to an entry of etcd's member list. The method tries to match, in this order: the peer URL,
-    // the member name, the member ID that each endpoint reports, and the --name flag of etcd on each host. Two endpoints that report the
-    // same member ID are treated as one member.
+    // Matches the entry to a topology member by, in this order: the peer URL, the name, the ID that each endpoint reports, and the --name
+    // flag on each host. Two endpoints that report the same ID count as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -124,8 +117,8 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             ?? topology.Members.FirstOrDefault(m => seen.GetValueOrDefault(m.Name)?.Settings?["name"] == entry.Name);
         EtcdEndpointHealth? row = own ?? rows.FirstOrDefault(r => r.Member == member && r.MemberId is null);
 
-        // If the member did not respond at the client URL from the topology, try the client URL from etcd's member list. The two URLs
-        // differ while a member's address is being changed: the member keeps its old URL until it restarts.
+        // Also try the client URL from the member list. While a member's address is being changed, the member keeps its old URL until it
+        // restarts.
         if (row?.MemberId is null && entry.ClientUrls.Count > 0
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
@@ -137,8 +130,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         return Of(member, entry, row ?? NeverStartedResult(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
 
-    // Returns an unhealthy result for a member whose health check was answered by a different member. This can happen if several members
-    // advertise the same URL, such as the URL of a load balancer.
+    // Another member can answer if several members advertise the same URL, such as that of a load balancer.
     private static EtcdEndpointHealth WrongMemberResult(EtcdEndpointHealth row) => new()
     {
         Endpoint = row.Endpoint,
@@ -199,8 +191,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         };
     }
 
-    // Inspects etcd on the hosts of the given members. A host that cannot be inspected gets no result, and the quorum guard treats such a
-    // host as unsafe.
+    // A host that cannot be inspected gets no entry, and the quorum guard treats it as unsafe.
     private Task ObserveHostAsync(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
         => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>

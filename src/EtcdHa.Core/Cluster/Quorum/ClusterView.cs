@@ -5,17 +5,14 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// The observed state of a running cluster: the voters in etcd's member list, the state of each member's host, and how long this state has
-/// lasted. <see cref="QuorumRule"/> uses only this observed state, never a topology or a manifest, to decide whether a member may be
-/// stopped or restarted.
+/// The observed state of a running cluster: its member list, its hosts, and how long this state has lasted. <see cref="QuorumRule"/>
+/// decides from this alone, never from a topology or a manifest.
 /// </summary>
 internal sealed record ClusterView
 {
     public required EtcdQuorum Quorum { get; init; }
 
-    /// <summary>
-    /// The observed state of each member's host, keyed by member name. A host that was not queried or did not respond has no entry.
-    /// </summary>
+    /// <summary>Keyed by member name. A host that was not queried or did not respond has no entry.</summary>
     public required IReadOnlyDictionary<string, HostEtcd> Hosts { get; init; }
 
     /// <summary>The result of the health check at each topology member's client URL, whichever member answered there.</summary>
@@ -27,10 +24,7 @@ internal sealed record ClusterView
     /// <summary>The leader and its term if all healthy members agree on them; otherwise null.</summary>
     public (string LeaderId, ulong Term)? Leader { get; init; }
 
-    /// <summary>
-    /// The ID of the member to which EtcdHa transferred the leadership after this cluster state was observed; null if there was no
-    /// transfer.
-    /// </summary>
+    /// <summary>The ID of the member to which EtcdHa transferred the leadership after this observation; otherwise null.</summary>
     public string? SuccessorId { get; init; }
 
     /// <summary>Whether a healthy member reports the CORRUPT alarm.</summary>
@@ -45,10 +39,7 @@ internal sealed record ClusterView
     /// <summary>How long the cluster has been continuously observed without a quorum.</summary>
     public TimeSpan LostFor { get; init; }
 
-    /// <summary>
-    /// Whether etcd is known to be down everywhere: no member responds, and the inspection of every host found no etcd process of this
-    /// cluster.
-    /// </summary>
+    /// <summary>Whether no member responds, and every host was inspected and has no etcd process of this cluster.</summary>
     public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
@@ -68,11 +59,8 @@ internal sealed record ClusterView
         },
     };
 
-    /// <summary>
-    /// Checks whether the cluster has had no quorum for so long that a leader election or a brief overload cannot be the cause.
-    /// </summary>
-    /// <param name="stabilityPeriod">The base waiting time. If so many voters are known to be down that a quorum is impossible, the quorum
-    /// counts as lost after this time. If enough voters may still be running, the quorum counts as lost after six times as long.</param>
+    /// <summary>Checks whether the quorum has been missing for too long to be explained by an election or a brief overload.</summary>
+    /// <param name="stabilityPeriod">The time required if too few voters run. Otherwise, six times as long is required.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -85,13 +73,11 @@ internal sealed record ClusterView
     private bool IsDown(EtcdMember? member) => member is not null && Hosts.TryGetValue(member.Name, out HostEtcd? host) && !host.MayRun;
 
     /// <summary>
-    /// The member to send cluster-wide etcd requests to: a healthy member that the topology lists, preferably the leader. Null if no such
-    /// member exists.
+    /// The member for cluster-wide requests: a healthy member of the topology, preferably the leader. Null if there is none.
     /// </summary>
     public EtcdMember? Endpoint
         => Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
 
-    /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public static bool IsHealthy(EtcdQuorumMember member)
         => member.ServingState == EtcdServingState.Serving || member is { IsLearner: true, Health.Healthy: true };
 
@@ -99,9 +85,8 @@ internal sealed record ClusterView
     public bool IsHealthy(EtcdMember member) => Find(member) is { } entry && IsHealthy(entry);
 
     /// <summary>
-    /// The version of the cluster's data format, as an etcd minor version: 5 means the format of etcd 3.5. Members that run etcd 3.6 or
-    /// later report this value as their storage version. For older clusters, the value is the lowest etcd minor version among the members.
-    /// Null if no member reported a version.
+    /// The data format as an etcd minor version: 5 means etcd 3.5. etcd 3.6 and later report it as the storage version; for older clusters,
+    /// it is the lowest version among the members. Null if no member reported a version.
     /// </summary>
     public int? DataMinor => Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.StorageVersion))
         ?? Quorum.Members.Min(m => EtcdImage.MinorOf(m.Health?.Version));
@@ -119,7 +104,6 @@ internal sealed record ClusterView
     /// <summary>The active alarms, such as NOSPACE, which blocks writes.</summary>
     public IEnumerable<string> Alarms => Quorum.Members.SelectMany(m => m.Health?.Alarms ?? []).Distinct();
 
-    /// <summary>Returns a copy of this cluster state in which the given members are healthy.</summary>
     public ClusterView WithHealthy(IReadOnlyCollection<EtcdMember> members) => this with
     {
         Quorum = Quorum with
@@ -133,11 +117,9 @@ internal sealed record ClusterView
     };
 
     /// <summary>
-    /// Returns a copy of this cluster observation with two durations filled in: how long the cluster has been stable
-    /// (<see cref="StableFor"/>), and how long it has had no quorum (<see cref="LostFor"/>). Each duration continues from the previous
-    /// observation, or resets to zero if its condition no longer holds.
+    /// Returns a copy whose <see cref="StableFor"/> and <see cref="LostFor"/> continue from the previous observation, or are zero if their
+    /// condition no longer holds.
     /// </summary>
-    /// <param name="earlier">The previous observation; null if there is none.</param>
     /// <param name="passed">The time between the two observations.</param>
     public ClusterView After(ClusterView? earlier, TimeSpan passed) => earlier is null ? this : this with
     {

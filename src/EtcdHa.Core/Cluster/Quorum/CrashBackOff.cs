@@ -6,16 +6,13 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Ends the kubelet's CrashLoopBackOff delay, so that a member's etcd starts immediately. The delay can last up to five minutes, and
-/// continues even after the cause of the crashes is fixed. The kubelet also counts a deliberate restart of etcd as a crash. The kubelet
-/// tracks crashes by pod UID, and the UID changes only when the manifest changes. This class ends the delay by restarting the kubelet.
-/// Restarting the kubelet does not stop any container.
+/// Ends the kubelet's CrashLoopBackOff delay by restarting the kubelet, which stops no container. The delay lasts up to five minutes, even
+/// after the cause is fixed, and a deliberate restart of etcd also counts as a crash. The kubelet tracks crashes by pod UID, which changes
+/// only with the manifest.
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
-    // A script that finds the latest CrashLoopBackOff message for etcd in the kubelet's systemd log. The script searches the last 330
-    // seconds of the log, because a back-off lasts at most 300 seconds. The search accepts two spellings: current kubelets write
-    // "back-off", and old kubelets write "Back-off".
+    // Searches the last 330 s of the log, because a back-off lasts at most 300 s. Old kubelets write "Back-off" with a capital B.
     private const string Script = $$"""
         kubelet=$(systemctl show -p MainPID -- {{MemberSteps.KubeletUnit}})
         journalctl "_PID=${kubelet#*MainPID=}" --since "@$(($(date +%s) - 330))" --no-pager -q -o cat 2>/dev/null |
@@ -26,36 +23,25 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(60);
 
-    // For each member name, the time of the last check for a CrashLoopBackOff of that member's etcd. The value is null once the back-off
-    // has been cleared.
+    // The time of the last check, by member name; null once the back-off has been cleared.
     private readonly ConcurrentDictionary<string, long?> _checkedAt = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// A host query for the latest CrashLoopBackOff delay that the kubelet logged for etcd, such as <c>5m0s</c>. The result is empty if no
-    /// delay was logged.
-    /// </summary>
+    /// <summary>The latest delay that the kubelet logged for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
-    /// <summary>
-    /// Records a new attempt to start a member. During each attempt, this class restarts the kubelet at most once to end a CrashLoopBackOff
-    /// of the member's etcd.
-    /// </summary>
+    /// <summary>Begins a new attempt to start the member, which allows one more restart of the kubelet.</summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
     /// <summary>
-    /// Checks whether the member's etcd is in CrashLoopBackOff. If so, ends the back-off by restarting the kubelet. Call this method
-    /// repeatedly while waiting for the member to start; the method queries the host at most once every few seconds. The kubelet is
-    /// restarted at most once per attempt to start the member, because a further crash means that etcd has a real problem.
+    /// Call this repeatedly while waiting for the member. It queries the host at most every few seconds, and restarts the kubelet at most
+    /// once per attempt, because a further crash means that etcd has a real problem.
     /// </summary>
     public Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
         => _checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval
             ? ClearAsync(member, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>
-    /// Ends the kubelet's CrashLoopBackOff delay for a member's etcd, if there is such a delay. On failure, this method logs a warning
-    /// instead of throwing, so that the caller can still wait for the member or roll back its change.
-    /// </summary>
+    /// <summary>A failure is only a warning, so that the caller can still wait for the member or roll back.</summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         try
@@ -73,8 +59,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     }
 
     /// <summary>
-    /// Restarts the kubelet if the member's etcd is not running and is in CrashLoopBackOff. Does nothing if the host is a Kubernetes node,
-    /// or if the member's settings make it unsafe to start etcd (see <see cref="NextStartRule"/>).
+    /// Restarts the kubelet if etcd is in CrashLoopBackOff. Does nothing on a Kubernetes node, or if <see cref="NextStartRule"/> forbids
+    /// the start.
     /// </summary>
     /// <returns>True if the kubelet was restarted.</returns>
     public static async Task<bool> TryClearAsync(

@@ -3,15 +3,14 @@ using EtcdHa.Core.Cluster.Etcd;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether the members hold the same data, by comparing each member's hash of its data at the same etcd revision. The hashes are
-/// comparable only if all members were last compacted at the same revision.
+/// Compares the hashes of the members' data at one revision. The hashes are comparable only if all members were last compacted at the same
+/// revision.
 /// </summary>
 internal static class DataComparison
 {
     private const int Tries = 5;
 
-    /// <summary>Compares the hashes of the members' data.</summary>
-    /// <returns>One result per member of the running cluster.</returns>
+    /// <summary>Returns one result per member of the running cluster.</summary>
     public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -62,11 +61,8 @@ internal static class DataComparison
         return view.HasOneVersion && blocking.Length > 0 ? ErrorOf(view, blocking) : null;
     }
 
-    /// <summary>
-    /// Checks that all members hold the same data, and throws if they do not. If the data cannot be compared, this method only writes a
-    /// warning, whereas <see cref="RequireSameAsync"/> throws.
-    /// </summary>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
+    /// <summary>Like <see cref="RequireSameAsync"/>, but only warns if the data cannot be compared.</summary>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -81,8 +77,7 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Checks that all members hold the same data (see <see cref="CheckAsync"/>). The check is skipped if the members run different etcd
-    /// versions, because different versions compute different hashes for the same data.
+    /// Like <see cref="CheckAsync"/>, but skipped if the members run different etcd versions, which compute different hashes.
     /// </summary>
     public static Task CheckOfOneVersionAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
@@ -91,11 +86,10 @@ internal static class DataComparison
             : Task.CompletedTask;
 
     /// <summary>
-    /// Checks that members that have just been started on an existing data directory hold the same data as the rest of the cluster.
-    /// Unhealthy members are not compared. The check is skipped if the members run different etcd versions, because different versions
-    /// compute different hashes for the same data.
+    /// Checks the data of healthy members that were just started on an existing data directory. Skipped if the members run different etcd
+    /// versions, which compute different hashes.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckStartedAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
         CancellationToken cancellationToken)
@@ -120,9 +114,8 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Finds the members whose data differs from the rest of the cluster. Returns a copy of <paramref name="disruption"/> (the planned
-    /// removal of a member) that lists the names of those members. While etcd's CORRUPT alarm is active, the quorum guard
-    /// (<see cref="QuorumRule"/>) uses the list to decide which members may be removed.
+    /// Adds the members whose data differs to a removal. While the CORRUPT alarm is active, <see cref="QuorumRule"/> uses them to decide
+    /// which members may be removed.
     /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -136,8 +129,8 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Returns the names of the members whose data differs from the majority's. If all members respond but no hash has a majority, EtcdHa
-    /// cannot determine which members have the correct data. All members are then returned, so that the operator may remove any of them.
+    /// Returns the members whose data differs from the majority's. If all members respond but no hash has a majority, returns all of them,
+    /// so that the operator may remove any.
     /// </summary>
     public static IReadOnlyList<string> Divergent(IReadOnlyList<EtcdDataComparison> rows)
     {
@@ -152,9 +145,9 @@ internal static class DataComparison
         Subject = view.Quorum.Topology,
     };
 
-    // Finds members that do not receive new etcd revisions. For example, such members may have formed a separate, empty cluster with the
-    // same cluster ID. A comparison of data hashes can miss these members, because the hashes cover only revisions that all members have.
-    // To rule out normal replication lag, a member is reported only if it is still behind the newest member after a linearizable read.
+    // Finds members that receive no new revisions, for example because they formed an empty cluster with the same cluster ID. The hashes
+    // can miss them, because they cover only the revisions that all members have. To rule out normal lag, a member counts only if it is
+    // still behind after a linearizable read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -173,8 +166,7 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest etcd revisions, report that the correct data cannot be determined (NoMajority).
-        // The outdated members must not win by majority, because the remaining members may hold the only good copy of the data.
+        // The outdated members must not win by majority, because the others may hold the only good copy.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -183,8 +175,7 @@ internal static class DataComparison
                 : r)];
     }
 
-    // Compares the members' data hashes. If the hashes differ, the correct hash is the one that a majority of the cluster's members report.
-    // The majority is calculated from all members, including those that did not respond.
+    // The majority is counted from all members, including those that did not respond.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

@@ -9,25 +9,15 @@ internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMem
     {
     }
 
-    /// <summary>
-    /// The etcd member ID of the member to act on, if that member is not listed in the topology. Null if all the members to act on are
-    /// listed in the topology.
-    /// </summary>
+    /// <summary>The ID of an affected member that is not in the topology; otherwise null.</summary>
     public string? OtherId { get; init; }
 
     /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>
     public IReadOnlyList<string>? DivergentMembers { get; init; }
 
-    /// <summary>
-    /// Whether the kubelet must already be running before this planned action on a member begins. False if the action itself starts or
-    /// restarts the kubelet.
-    /// </summary>
+    /// <summary>Whether the kubelet must already be running. False if the action itself starts or restarts the kubelet.</summary>
     public bool NeedsKubelet { get; init; } = true;
 
-    /// <summary>
-    /// Whether this planned action makes the affected members unable to serve requests. This is true for a restart, a stop and a
-    /// defragmentation.
-    /// </summary>
     public bool MakesUnavailable => Action is EtcdQuorumAction.Restart or EtcdQuorumAction.Stop or EtcdQuorumAction.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
@@ -35,7 +25,7 @@ internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMem
     public EtcdClusterException Refusal(EtcdQuorumDecision decision)
         => new(EtcdError.QuorumAtRisk, Names, decision.Text, decision.Remedy) { Subject = decision };
 
-    /// <summary>Finds the members that this planned action affects, and returns their entries from the running cluster's status.</summary>
+    /// <summary>Returns the entries of the affected members.</summary>
     public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
         .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();
 }

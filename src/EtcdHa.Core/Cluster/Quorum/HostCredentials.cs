@@ -8,25 +8,20 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Reads an etcd client certificate and its private key from a member's host, so that a workstation without a staging folder can connect to
-/// etcd. This class prefers the healthcheck-client certificate, but can use any other certificate on the host that is valid for client
-/// authentication. The private key is kept only in memory.
+/// Reads a client certificate and its key from a member's host, for a workstation without a staging folder. It prefers healthcheck-client,
+/// but accepts any client certificate. The key is kept only in memory.
 /// </summary>
 internal static class HostCredentials
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// Returns an etcd client certificate and key from the first host that has them; null if no host has them. Unreachable hosts are
-    /// skipped.
-    /// </summary>
+    /// <summary>Returns the credentials of the first reachable host that has them; null if none has.</summary>
     /// <param name="only">The name of the only certificate to accept; null to accept any client certificate.</param>
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken, string? only = null)
     {
-        // First, look for client credentials on the hosts that already have an open SSH connection. Query these hosts one at a time. A
-        // parallel search would cancel the remaining queries after the first success, and canceling a query closes that host's SSH
-        // connection.
+        // Query the connected hosts first, one at a time. A parallel search cancels the remaining queries, and that would close their SSH
+        // connections.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)
@@ -65,11 +60,7 @@ internal static class HostCredentials
         }
     }
 
-    /// <summary>
-    /// Reads an etcd client certificate, its private key and the CA certificate from one host. Returns null if the host has no client
-    /// certificate for which all three files are readable.
-    /// </summary>
-    /// <param name="files">The paths of the member's certificates.</param>
+    /// <summary>Returns null unless the host has a client certificate whose key and CA are readable too.</summary>
     /// <param name="only">The name of the only certificate to accept; null to accept any client certificate.</param>
     public static async Task<EtcdClientCredentials?> ReadAsync(
         HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken, string? only = null)

@@ -5,10 +5,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>Sends requests to the members of a cluster, directly or through SSH.</summary>
 internal interface IEtcdClusterClient
 {
-    /// <summary>
-    /// Makes the next etcd request reload the client's TLS certificates. Call this method after the certificate files were replaced, and
-    /// only while no request is running.
-    /// </summary>
+    /// <summary>Makes the next request reload the certificate files. Call it only while no request is running.</summary>
     void ReloadCredentials();
 
     /// <summary>Checks the health of all members of a topology in parallel.</summary>
@@ -17,13 +14,9 @@ internal interface IEtcdClusterClient
     /// <exception cref="EtcdCertificateException">No client certificate is available.</exception>
     Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Checks the health of a member that is in etcd's member list but not in the topology. If a different member responds at this member's
-    /// URL, this member is not reported as healthy.
-    /// </summary>
+    /// <summary>Checks a member that is not in the topology. It is unhealthy if a different member responds at its URL.</summary>
     Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken);
 
-    /// <summary>Gets the member list from one member.</summary>
     /// <param name="member">The member to query, which has just responded to a health check.</param>
     /// <returns>The member list; null if the member does not return it.</returns>
     Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken);
@@ -32,7 +25,7 @@ internal interface IEtcdClusterClient
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken);
 
-    /// <summary>Sends a request to change the cluster's membership to one voting member. The request is never retried.</summary>
+    /// <summary>Sends a membership change to one voter, without retries.</summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the request failed, but etcd may have applied the change
     /// anyway.</exception>
     Task ChangeMembersAsync(EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken);
@@ -46,16 +39,12 @@ internal interface IEtcdClusterClient
     /// </summary>
     Task<string?> ClusterVersionAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Downloads a snapshot from a member into a stream. The snapshot ends with the SHA-256 checksum of the etcd database.
-    /// </summary>
-    /// <param name="progress">Called with the number of bytes received so far and the total size of the snapshot.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>: the snapshot could not be downloaded.</exception>
+    /// <summary>Downloads a snapshot, which ends with the database's SHA-256.</summary>
+    /// <param name="progress">Called with the bytes received and the total bytes.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 
-    /// <summary>Sends an etcd API request, such as a maintenance request, to one member.</summary>
-    /// <exception cref="EtcdClusterException">The request failed. The exception's error ID is taken from
-    /// <paramref name="call"/>.</exception>
+    /// <exception cref="EtcdClusterException">The request failed, with the error ID of <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
 }

@@ -4,9 +4,8 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or
-/// initial-cluster flag, etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming a member also
-/// counts as an identity change if another member might already have the new name.
+/// Detects manifest changes that would change a member's identity. With a different data directory, peer URL or initial-cluster flag, etcd
+/// would start empty, or as a member that the cluster does not know. A new name counts too if another member might have it.
 /// </summary>
 internal static class IdentityRule
 {
@@ -14,10 +13,7 @@ internal static class IdentityRule
     private const string Cluster = "initial-cluster";
     private static readonly string[] DirectoryFlags = ["data-dir", "wal-dir"];
 
-    /// <summary>
-    /// Checks whether a new manifest would change settings that identify a member, such as the data directory or the peer URL.
-    /// </summary>
-    /// <returns>One description per changed setting, with the old and the new value. Empty if no such setting changes.</returns>
+    /// <summary>Describes each identifying setting that the new manifest changes, with its old and new value.</summary>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
     {
         if (host.Settings is not { } now || ObservedPod.Read(manifest) is not { } pod)
@@ -28,11 +24,10 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // Allow a new manifest to change the data directory of an unhealthy member if the new directory already holds this member's data.
-        // This lets the operator correct a manifest that points etcd to the wrong data directory.
+        // An unhealthy member may return to a directory that already holds its data. This lets the operator correct a wrong manifest.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
-        // A new manifest may rename a member if the member keeps its data and its peer URL, and no other member already has the new name.
+        // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
         string[] changed =
@@ -45,8 +40,7 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, etcd's list
-    // keeps the old name until the member restarts. For that member, this method therefore uses the new name in the comparison.
+    // The member list keeps a renamed member's old name until it restarts, so compare with the new name.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

@@ -2,16 +2,10 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>
-/// Transfers etcd's leadership to another member before the current leader is stopped, and verifies the transfer. Writes then do not have
-/// to wait for a leader election.
-/// </summary>
+/// <summary>Transfers the leadership before the leader is stopped, so that writes do not have to wait for an election.</summary>
 internal static class LeaderMove
 {
-    /// <summary>
-    /// Transfers the leadership of the etcd cluster to another member. If the chosen member does not become leader within 5 s, the next
-    /// eligible member is tried.
-    /// </summary>
+    /// <summary>If the chosen member does not become leader within 5 s, the next eligible member is tried.</summary>
     /// <param name="without">The members that must not become leader, because they are about to be stopped or restarted.</param>
     /// <param name="to">The name of the new leader; null to try the most up-to-date member first.</param>
     /// <returns>The ID of the new leader.</returns>
@@ -52,8 +46,7 @@ internal static class LeaderMove
         throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = leaderMember };
     }
 
-    // Creates an EtcdMember object for an etcd leader that the topology does not list. The address and client port are taken from the
-    // leader's endpoint.
+    // For a leader that is not in the topology.
     private static EtcdMember MemberAt(string name, EtcdEndpoint endpoint)
         => new(name, endpoint.Host) { ClientPort = endpoint.ClientUrl.Port };
 }

@@ -8,15 +8,13 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. This class therefore moves
-/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back. The manifest is moved back even if the
-/// restart fails.
+/// Restarts a member with its current manifest. The kubelet does not restart an unchanged pod, so the manifest is moved out of the static
+/// pod folder until etcd has exited. It is moved back even if the restart fails.
 /// </summary>
 internal static class MemberRestart
 {
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
-    /// <summary>Stops a member and starts it again with its current manifest.</summary>
     /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>EtcdToolUnavailable</c>;
     /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
@@ -60,12 +58,8 @@ internal static class MemberRestart
         };
     }
 
-    /// <summary>
-    /// Returns the shell command that runs etcdutl on a host; null if the host cannot run etcdutl. The caller uses etcdutl to check a
-    /// member's data directory for data in etcd's legacy v2 store.
-    /// </summary>
-    /// <param name="image">The etcd container image to run etcdutl from. The etcdutl version in this image must support checking the v2
-    /// store.</param>
+    /// <summary>Returns the shell command that runs etcdutl on a host; null if the host cannot run it.</summary>
+    /// <param name="image">An etcd image whose etcdutl can check the v2 store.</param>
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
@@ -84,26 +78,19 @@ internal static class MemberRestart
         }
         catch (EtcdTimeoutException)
         {
-            // The trial run of etcdutl timed out. Return null, which tells the caller that this host cannot run etcdutl.
             return null;
         }
     }
 
-    /// <summary>
-    /// Stops a member and checks its data directory for data in etcd's legacy v2 store. If the check finds such data, this method throws.
-    /// If it does not, this method starts the member with a new manifest.
-    /// </summary>
-    /// <param name="manifest">The new manifest.</param>
-    /// <param name="tool">The shell command that runs etcdutl, as returned by <see cref="FindV2StoreToolAsync"/>.</param>
-    /// <returns>Null if the check ran and found no v2 data. If the check could not run, a message that explains why.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the check found v2 data. For the errors that can occur while stopping
-    /// etcd, see <see cref="RunStopScriptAsync"/>.</exception>
+    /// <summary>Stops a member, checks it for v2 data, and starts it with the new manifest if it has none.</summary>
+    /// <param name="tool">The result of <see cref="FindV2StoreToolAsync"/>.</param>
+    /// <returns>Why the check could not run; null if it passed.</returns>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="RunStopScriptAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Stop etcd by moving its manifest out of the static pod folder. Move the manifest to the path where Start-EtcdMember looks for a
-        // stopped member's manifest. If this script is interrupted, the operator can then start the member with Start-EtcdMember.
+        // Keep the manifest at the path of a stopped member, so that Start-EtcdMember works if this script is interrupted.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
@@ -113,11 +100,8 @@ internal static class MemberRestart
         return answer.Answer.Value("check-failed");
     }
 
-    /// <summary>
-    /// Runs a shell script that stops etcd on a member's host (see <see cref="MoveAsideScript.Stop"/>). If the script fails, its exit code
-    /// determines which exception is thrown.
-    /// </summary>
-    /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
+    /// <summary>Runs a script from <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>
+    /// <param name="longer">Extra time for a script that does more than stop etcd.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the
     /// static pod folder. <c>EtcdV2StoreInUse</c>: the script found etcd v2 data.</exception>
     public static async Task<RemoteOutput> RunStopScriptAsync(

@@ -6,9 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Stops a member for host maintenance, and starts it again. This class stops the member by moving its manifest out of the static pod
-/// folder, so the member stays stopped after a reboot. The manifest is kept elsewhere on the host. EtcdHa recognizes a stopped member by
-/// that file.
+/// Stops a member for host maintenance, and starts it again. The manifest is moved out of the static pod folder, so the member stays
+/// stopped after a reboot. The moved file marks the member as stopped.
 /// </summary>
 internal static class MemberStop
 {
@@ -32,8 +31,8 @@ internal static class MemberStop
             return;
         }
 
-        // Refuse to stop the member if Start-EtcdMember would later refuse to start it. This check ignores whether the data directory's
-        // file system is mounted, because the operator may be stopping etcd in order to mount that file system.
+        // Refuse a stop that Start-EtcdMember could not reverse. A missing mount is ignored, because the operator may be stopping etcd in
+        // order to mount the file system.
         if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
         {
             throw refusal;
@@ -42,10 +41,7 @@ internal static class MemberStop
         await TakeManifestOutAsync(session, topology, member, now, mayBeCrashing: true, cancellationToken);
     }
 
-    /// <summary>
-    /// Stops a member: moves its manifest out of the static pod folder, and waits until etcd has exited. <see cref="StartAsync"/> moves the
-    /// manifest back.
-    /// </summary>
+    /// <summary>Stops a member, and waits until etcd has exited. <see cref="StartAsync"/> moves the manifest back.</summary>
     /// <param name="mayBeCrashing">Whether etcd may be in a crash loop. If so, the method waits 3 s longer, because the kubelet may start
     /// etcd one more time.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and the manifest was put back.</exception>
@@ -67,9 +63,8 @@ internal static class MemberStop
     }
 
     /// <summary>
-    /// Starts a stopped member by moving its manifest back into the static pod folder. Then waits until the member is healthy, which shows
-    /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits. Without a quorum, no
-    /// member can be healthy, so the method verifies instead that etcd stays running. It also does so if etcd had crashed.
+    /// Moves the manifest back if necessary, and waits until the member is healthy, which shows that it has caught up. Without a quorum, no
+    /// member can be healthy, so this verifies instead that etcd stays running. It also does so if etcd had crashed.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
@@ -98,10 +93,7 @@ internal static class MemberStop
         }
     }
 
-    /// <summary>
-    /// Waits until the given members, which have just been started, are all healthy. Stops waiting early if too few members are running to
-    /// form a quorum.
-    /// </summary>
+    /// <summary>Stops waiting early if too few members are running to form a quorum.</summary>
     public static async Task<ClusterView> WaitUntilHealthyAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {

@@ -6,28 +6,21 @@ internal sealed record OperationSettings
     /// <summary>The maximum number of hosts to work on in parallel; at least 1.</summary>
     public int ThrottleLimit { get; init; } = 16;
 
-    /// <summary>
-    /// Whether this is a dry run (-WhatIf), which only shows the plan. In a dry run, input files may be missing, because the earlier
-    /// cmdlets in the pipeline did not really write them.
-    /// </summary>
+    /// <summary>-WhatIf. Input files may then be missing, because the earlier cmdlets in the pipeline did not write them.</summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>
-    /// Whether the user specified -AllowQuorumLoss. With or without this switch, the quorum guard first waits for a change to become safe
-    /// for the quorum. If the wait times out, the quorum guard allows the change with this switch, and refuses the change without it.
+    /// -AllowQuorumLoss. The quorum guard still waits for a change to become safe, but allows the change if the wait times out.
     /// </summary>
     public bool MayLoseQuorum { get; init; }
 
     /// <summary>
-    /// Whether to check each member for data that was written through the etcd v2 API. The check runs after the member's etcd is stopped
-    /// and before it starts with the new manifest. The value is true for an upgrade to etcd 3.6, because etcd 3.6 does not start if v2 data
-    /// exists.
+    /// Whether to check each member for v2 data between its stop and its start. True for an upgrade to etcd 3.6, which does not start with
+    /// such data.
     /// </summary>
     public bool ChecksV2Store { get; init; }
 
-    /// <summary>
-    /// How long to wait until it is safe to stop or restart a member, and for the cluster to become healthy after a change.
-    /// </summary>
+    /// <summary>How long to wait until a disruption is safe, and for the cluster to become healthy after a change.</summary>
     public TimeSpan HealthTimeout { get; init; } = TimeSpan.FromSeconds(120);
 
     /// <summary>How long to wait for a kubelet to come up after its restart.</summary>
@@ -52,6 +45,5 @@ internal sealed record OperationSettings
     /// </summary>
     public TimeSpan StopTimeout { get; init; } = MemberRestart.StopTimeout;
 
-    /// <summary>The pause between two queries of the cluster's state while an operation is waiting.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 }

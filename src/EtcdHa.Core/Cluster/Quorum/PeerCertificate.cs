@@ -10,7 +10,6 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class PeerCertificate
 {
-    /// <summary>Throws if the peer certificate on a member's host has expired.</summary>
     /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>; nothing was changed.</exception>
     public static async Task RequireValidAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, DateTimeOffset now, CancellationToken cancellationToken)

@@ -9,9 +9,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Protects the quorum. Before any action stops or restarts etcd, this class queries the cluster and checks that the action is safe.
-/// Afterwards, it verifies that the member has recovered. Only one member is stopped or restarted at a time, and the cluster's hosts are
-/// locked meanwhile.
+/// Protects the quorum. Before etcd is stopped or restarted, the guard waits until the rules in this folder allow it for the observed
+/// cluster. Afterwards, it verifies that the member has recovered. Only one member is disrupted at a time, and the hosts are locked
+/// meanwhile.
 /// </summary>
 internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
@@ -20,7 +20,7 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
-    // If the quorum guard has waited this long for the cluster, it prints a warning, so that the command does not seem to hang.
+    // A longer wait prints a warning, so that the command does not seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
@@ -28,10 +28,7 @@ internal sealed class QuorumGuard(
     private ClusterView? _lost;
     private ParallelRestarts? _parallel;
 
-    /// <summary>
-    /// A helper that clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. It is meant for
-    /// callers that wait for a member to start but do not use <see cref="WaitForRecoveryAsync"/>.
-    /// </summary>
+    /// <summary>For callers that wait for a member to start without <see cref="WaitForRecoveryAsync"/>.</summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
@@ -40,10 +37,7 @@ internal sealed class QuorumGuard(
     public async Task<HostEtcd> ObserveHostAsync(EtcdMember member, CancellationToken cancellationToken)
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
-    /// <summary>
-    /// Runs a safety check from <see cref="NextStartRule"/> on the host of each given member, to verify that etcd can be started safely
-    /// there. Throws if the check fails on any host. Unreachable hosts are skipped.
-    /// </summary>
+    /// <summary>Runs a check of <see cref="NextStartRule"/> on the members' hosts. Unreachable hosts are skipped.</summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
     {
@@ -57,25 +51,18 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks, before anything is changed, that a member can be stopped, restarted or removed without endangering the quorum. Throws if the
-    /// quorum would be at risk, but ignores temporary health problems. The caller must therefore check the quorum again just before it
-    /// changes the member.
+    /// Checks in advance that a disruption would not endanger the quorum. Temporary health problems are ignored, so the caller must check
+    /// again just before it changes the member.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
-    /// <summary>
-    /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time without endangering the quorum.
-    /// Throws if the quorum would be at risk, but ignores temporary health problems.
-    /// </summary>
+    /// <summary>Checks in advance that the members can be disrupted one at a time. Temporary health problems are ignored.</summary>
     public Task RequirePossibleAsync(EtcdQuorumAction step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
-    /// <summary>
-    /// Acquires EtcdHa's lock on every reachable host of the cluster, so that no other EtcdHa command can change the cluster at the same
-    /// time. Locking a majority of the hosts is sufficient, because any two majorities have a host in common.
-    /// </summary>
+    /// <summary>Locks every reachable host. A majority is sufficient, because any two majorities have a host in common.</summary>
     /// <param name="members">The members that will be changed.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: too few hosts are reachable.</exception>
@@ -95,17 +82,15 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. If one member fails, the
-    /// remaining members are skipped. If the cluster has already lost its quorum, all members are handled in parallel instead, because the
-    /// cluster is unavailable anyway and the restarts may restore the quorum. If the quorum returns during this call, the healthy members
-    /// are again handled one at a time.
+    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. After a failure, the rest are
+    /// skipped. Without a quorum, all members are handled in parallel, because the cluster is unavailable anyway and the restarts may
+    /// restore it. If the quorum returns, the healthy members are again handled one at a time.
     /// </summary>
-    /// <param name="disrupt">A callback that restarts or stops one member. It must use a <see cref="QuorumGuardHook"/>, which calls
-    /// <see cref="BeginDisruptionAsync"/> to check that the restart or stop is safe.</param>
-    /// <param name="skipped">A callback that receives each skipped member, and the member that failed.</param>
-    /// <param name="areCutOff">Whether the members are known to reject all connections. If true, a member that cannot be queried counts as
+    /// <param name="disrupt">Restarts or stops one member. It must use a <see cref="QuorumGuardHook"/>, which calls
+    /// <see cref="BeginDisruptionAsync"/>.</param>
+    /// <param name="skipped">Receives each skipped member, and the member that failed.</param>
+    /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
     /// unhealthy.</param>
-    /// <param name="step">What is done to each member, such as a restart or a stop.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
@@ -131,7 +116,7 @@ internal sealed class QuorumGuard(
         {
             EtcdMember next = left.MinBy(m => view.Find(m) switch
             {
-                // Restart or stop unhealthy members first. They serve no clients anyway, and a restart may fix them.
+                // Unhealthy members serve no clients anyway, and a restart may fix them.
                 not { ServingState: EtcdServingState.Serving } => 0,
                 { IsLeader: true } => 2,
                 _ => 1,
@@ -146,8 +131,7 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Waits until the cluster can keep its quorum without the member, and then calls the callback that restarts or stops the member. If
-        // the callback makes several changes that stop etcd, the quorum is checked again before each of them.
+        // If the callback makes several changes that stop etcd, the quorum is checked again before each of them.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -155,10 +139,7 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>
-    /// Waits until all the given members can be stopped at the same time without endangering the quorum. Stopping the members is left to
-    /// the caller.
-    /// </summary>
+    /// <summary>Waits until the caller can stop all the given members at the same time.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -167,8 +148,7 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks that the given members can be stopped for a restore that gives up the old cluster's quorum. The check makes sure that the
-    /// outage is not started if one of the members could not be stopped.
+    /// Checks that every member can be stopped, before a restore begins the outage and gives up the old cluster's quorum.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     /// <returns>The state of the cluster that was checked.</returns>
@@ -185,8 +165,8 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Defragments a member's database, and waits until the member is healthy again, even if defragmentation failed. The member serves no
-    /// requests during defragmentation.
+    /// Defragments a member's database, and waits until the member is healthy again, even after a failure. The member serves no requests
+    /// meanwhile.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: another member is unhealthy; nothing was changed.
     /// <c>DefragmentationFailed</c>.</exception>
@@ -219,13 +199,11 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Sends a membership change to etcd, such as adding or removing a member. Then verifies that etcd's member list shows the change. The
-    /// request is retried if etcd's response is lost or etcd reports a temporary error. It is not retried once the member list shows the
-    /// change. The caller must have locked the hosts.
+    /// Sends a membership change, and retries after a lost response or a temporary error until the member list shows it. The caller must
+    /// have locked the hosts.
     /// </summary>
     /// <param name="step">The effect of the change on the quorum.</param>
-    /// <param name="refusal">A callback that runs just before the change is sent. It returns an error to abort the change, or null to
-    /// continue.</param>
+    /// <param name="refusal">Runs just before the change is sent, and returns an error to abort it.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: the change would endanger the quorum. <c>MembershipChangeFailed</c>:
     /// etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
@@ -262,9 +240,8 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Removes a member from etcd's member list. If the quorum allows it, a healthy member is stopped first, so that the member can finish
-    /// its pending client requests. If the member were removed while running, those requests would fail with "raft: stopped", and clients
-    /// would not retry them. If the removal fails, the stopped member is started again.
+    /// Removes a member. If the quorum allows it, a healthy member is stopped first, because its pending requests would otherwise fail with
+    /// "raft: stopped", which clients do not retry. If the removal fails, the member is started again.
     /// </summary>
     /// <param name="id">The member's ID, in hex.</param>
     /// <param name="service">Stops and starts the member if another tool manages it; otherwise null.</param>
@@ -278,8 +255,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // Remove the stopped member from the cluster quickly, because the cluster tolerates one failure fewer while the member is still
-        // listed as a voter. To save time, use a short health timeout, and do not wait to see whether the cluster stays healthy.
+        // The cluster tolerates one failure fewer while the stopped member is still a voter. So use a short timeout and no stability
+        // period.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -345,9 +322,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Refuse to replace a host's CA certificate while the running etcd may still need the old CA. The health check trusts only the new
-        // CA from the staging folder. If the member passes that check, etcd already uses the new CA, so the old CA certificate can be
-        // replaced.
+        // The running etcd may still need the old CA. The health check trusts only the staged CA, so a member that passes it already uses
+        // the new one.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -363,10 +339,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks, before a member is upgraded to etcd 3.6, that its data has no keys from the etcd v2 API, because etcd 3.6 would not start
-    /// with them. The member is stopped for the check, and then started with its new manifest.
+    /// Checks a member for v2 data before an upgrade to etcd 3.6, which would not start with it. The member is stopped for the check, and
+    /// then started with its new manifest.
     /// </summary>
-    /// <param name="permit">The quorum guard's permission to replace the member's manifest.</param>
     /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 keys. It was started again with its old
     /// manifest.</exception>
     public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
@@ -378,9 +353,7 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Select the container image that provides etcdutl. Before an upgrade to etcd 3.6, etcdutl from etcd 3.5 must check the member for
-        // data from the etcd v2 API. Use the image in the member's new manifest if that image has etcd 3.5, and otherwise the image in its
-        // old manifest.
+        // The check needs etcdutl from etcd 3.5. Use the new manifest's image if it has that version, and otherwise the old one's.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -389,8 +362,7 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // Before stopping the member, verify that it could safely start again with its old manifest. The old manifest is needed if the
-        // following check finds data from the etcd v2 API.
+        // If the check finds v2 data, the member must be able to start again with its old manifest.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -404,8 +376,7 @@ internal sealed class QuorumGuard(
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
             if (_lost is null)
             {
-                // Check the quorum again before stopping the member. Locating etcdutl on the host may have taken a minute or more, so the
-                // earlier quorum check may be outdated.
+                // Locating etcdutl may have taken a minute or more, so check the quorum again.
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
             }
 
@@ -425,9 +396,8 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until the cluster has recovered from the restart of a member. Every member that was healthy before the restart must be healthy
-    /// again. If the member's manifest changed, a new etcd process must also be running. If the member does not recover, its old manifest
-    /// is restored, unless restoring it would endanger the quorum.
+    /// Waits until every member that was healthy before a restart is healthy again. A changed manifest also needs a new etcd process. If
+    /// the member does not recover, its old manifest is restored, unless that would endanger the quorum.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
@@ -435,14 +405,12 @@ internal sealed class QuorumGuard(
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // Discard the results of the health checks from before the member's restart. The cluster must now stay healthy for a configured
-        // time (HealthyPeriod), and only the time after the restart may count.
+        // Only the time after the restart may count toward HealthyPeriod.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay, so that etcd starts
-            // at once. Do not leave this to AwaitRestartAsync, which may not be called if the cluster has no quorum.
+            // etcd may be in CrashLoopBackOff. Do not leave this to AwaitRestartAsync, which may not be called without a quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -621,24 +589,21 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Returns how long to pause before polling the cluster again. Most waits end quickly, so the pause is at first only a quarter of
-    // PollInterval. After the wait has lasted four times PollInterval, the pause is the full PollInterval.
+    // Most waits end quickly, so the first pauses are shorter.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause before the next health check, while waiting for the cluster to stay healthy for HealthyPeriod. If
-    // HealthyPeriod ends in less than one poll interval, the pause lasts only until that end.
+    // Wake up as soon as HealthyPeriod ends.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.HealthyPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // Waits until it is clear whether the cluster has a quorum. One check without a quorum does not prove a quorum loss, because the
-    // cluster also appears to have no quorum for a second or two during a leader election.
+    // Waits until it is clear whether the cluster has a quorum. It also appears to have none for a second or two during an election.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
             view => view.Quorum.HasQuorum != false || IsLost(view),
             cancellationToken);
 
-    // Checks whether the member is healthy. Retries for a while, because a busy member may miss a single health check.
+    // Retries for a while, because a busy member may miss a single health check.
     private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
@@ -650,9 +615,8 @@ internal sealed class QuorumGuard(
         return view.IsHealthy(member);
     }
 
-    // Checks whether the cluster has regained its quorum and may need this member to keep it. This check is used when the members of a
-    // cluster without quorum are restarted in parallel, so that a late restart does not break the quorum again. Each call creates its own
-    // ClusterObserver, because the calls run in parallel.
+    // Keeps a late parallel restart from breaking a quorum that has returned. Each call has its own observer, because the calls run in
+    // parallel.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -682,9 +646,8 @@ internal sealed class QuorumGuard(
     private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
 
-    // Waits until the cluster has been healthy for the whole configured stability period. One successful health check is not enough,
-    // because some failures come late: a bad manifest may fail only at the first write, and a restarted kubelet takes a few seconds to stop
-    // pods that have no manifest.
+    // One successful health check is not enough, because some failures come late: a bad manifest may fail only at the first write, and a
+    // restarted kubelet takes a few seconds to stop pods that have no manifest.
     private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
@@ -730,8 +693,7 @@ internal sealed class QuorumGuard(
         }
     }
 
-    // Throws if etcd's member list changed during a restart. The health check alone would miss a member that was removed, because it checks
-    // only the members that are still listed.
+    // The health check alone would miss a member that was removed during the restart, because it checks only the listed members.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
         if (before.IsMemberListKnown && now.IsMemberListKnown
@@ -743,9 +705,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Checks whether the member can be rolled back to its old manifest. The rollback restarts the member, so it is unsafe while another
-    // member is unhealthy. The rollback is also impossible if the cluster has already moved to a newer etcd minor version than the image in
-    // the old manifest.
+    // A rollback restarts the member, so it is unsafe while another member is unhealthy. It is impossible once the cluster has moved to a
+    // newer minor version than the old image.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
@@ -756,16 +717,14 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumAction.Restart, member);
 
-        // Check repeatedly whether the member can be restarted with its old manifest. One check is not enough, because a leader election
-        // can make the cluster look unhealthy for a moment.
+        // Check repeatedly, because an election can make the cluster look unhealthy for a moment.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // Restoring the old manifest is safe, because the member's original etcd process is still running and does not need a
-                // restart.
+                // The original etcd process is still running, so the old manifest causes no restart.
                 return true;
             }
 

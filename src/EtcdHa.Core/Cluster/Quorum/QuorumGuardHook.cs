@@ -18,14 +18,12 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Stores the result of the host's first inspection. If that inspection found an etcd process, manifest or data, this class inspects the
-    // host again just before any change that stops or restarts etcd.
+    // If this first inspection finds an etcd process, manifest or data, the host is inspected again just before each disruption.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // If the host already has an etcd manifest, starting the kubelet also starts etcd. Before the kubelet is started, check that etcd
-        // can start safely.
+        // If the host has a manifest, starting the kubelet also starts etcd.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {

@@ -13,8 +13,8 @@ namespace EtcdHa.Core.Cluster.Quorum;
 internal static class QuorumRule
 {
     /// <summary>
-    /// How long the cluster must be stable before the next member is stopped, restarted, added or removed. etcd waits equally long before
-    /// it counts a peer as connected (HealthInterval).
+    /// How long the cluster must be stable before the next disruption. etcd waits equally long before it counts a peer as connected
+    /// (HealthInterval).
     /// </summary>
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
@@ -22,10 +22,8 @@ internal static class QuorumRule
         "A member cannot be queried, and the cluster may need that member for quorum. Make the members reachable on their client port "
         + "or over SSH, or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
-    /// <summary>Checks whether <paramref name="count"/> is more than half of <paramref name="all"/>.</summary>
     public static bool IsMajority(int count, int all) => count > all / 2;
 
-    /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
     public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? stabilityPeriod = null)
     {
@@ -48,8 +46,7 @@ internal static class QuorumRule
     }
 
     /// <summary>
-    /// Checks whether a member can safely be stopped before it is removed from the cluster. Three conditions must hold: the other members
-    /// keep the quorum, the kubelet is able to stop the member, and the member could be started again.
+    /// Checks that the other members keep the quorum, that the kubelet can stop the member, and that the member could start again.
     /// </summary>
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
@@ -66,8 +63,7 @@ internal static class QuorumRule
                 .Reason
                 == EnoughHealthyMembers;
 
-    // Decides whether to allow, delay or deny an action such as stopping a member. The rules below are tested in order, and the first rule
-    // that matches determines the result.
+    // The first rule that matches decides.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)
     {
         EtcdQuorum cluster = view.Quorum;
@@ -126,9 +122,8 @@ internal static class QuorumRule
     private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
-    // Checks whether the members can be stopped or restarted on their hosts. The kubelet must be running on each host, because the kubelet
-    // stops and starts the etcd pod. Each host must also run at most one etcd process. With several processes, EtcdHa cannot determine
-    // which process a manifest change would stop.
+    // The kubelet must be running, because it stops and starts the pod. With several etcd processes on a host, it is unknown which one a
+    // manifest change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -151,14 +146,11 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Action switch
         {
-            // When a voter is added, count it as a voter but not as healthy, because etcd raises the quorum size before the new voter has
-            // started. Exception: for a single-member cluster, do not count the new voter, because etcd always allows adding a second
-            // member.
+            // etcd raises the quorum size before the new voter has started. However, it always allows adding a second member.
             EtcdQuorumAction.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumAction.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
-            // Count each promoted learner as a voter, even if the learner is down, because etcd includes it when it computes the quorum
-            // size.
+            // etcd counts a promoted learner in the quorum size even if it is down.
             EtcdQuorumAction.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, remaining, voters),
         };

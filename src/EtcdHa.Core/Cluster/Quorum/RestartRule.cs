@@ -9,8 +9,6 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class RestartRule
 {
-    /// <summary>Checks whether a member can safely restart with the given manifest.</summary>
-    /// <returns>The error that forbids the restart; null if the restart is safe.</returns>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
         => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
                 ? new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member }
@@ -31,8 +29,8 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse to start an etcd version that is too old to read the cluster's stored data. Skip this check if the format of the stored
-        // data is uncertain. For example, a member that has not reported its version may still keep its data in an older format.
+        // An older etcd cannot read the stored data. The format may be uncertain, though: a member that has not reported its version may
+        // still have an older one.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

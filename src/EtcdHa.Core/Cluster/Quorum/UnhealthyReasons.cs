@@ -5,14 +5,13 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Explains why members are unhealthy. Each explanation contains the error from the member's health check. If the member's host responds in
-/// time, the explanation also contains messages from etcd's log, or the reason why etcd did not start.
+/// Explains why members are unhealthy: the error of the health check and, if the host responds in time, etcd's log or the reason why etcd
+/// did not start.
 /// </summary>
 internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns a single string that lists the unhealthy members, each with the reason why it is unhealthy.</summary>
     /// <param name="maxAge">The maximum age of the etcd log lines that the explanation quotes.</param>
     public async Task<string> OfAsync(
         EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)

@@ -11,15 +11,12 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
     /// <summary>
-    /// Whether the operator specified -FinishUpgrade. That switch allows removing or replacing the last member that runs the old etcd
-    /// version during an unfinished upgrade. Afterwards, the upgrade can no longer be rolled back.
+    /// -FinishUpgrade: allows removing or replacing the last member with the old version of an unfinished upgrade. The upgrade can then no
+    /// longer be rolled back.
     /// </summary>
     public bool MayFinishUpgrade { get; init; }
 
-    /// <summary>
-    /// Whether the operator allows a new CA rotation to start although an earlier rotation is unfinished. This is needed if the staging
-    /// folder of the earlier rotation is lost.
-    /// </summary>
+    /// <summary>Allows a new CA rotation although an earlier one is unfinished, because its staging folder is lost.</summary>
     public bool MayAbandonRotation { get; init; }
 
     /// <summary>Whether the operator specified -AllowQuorumLoss.</summary>

@@ -24,7 +24,7 @@ internal sealed partial record ClusterFacts
     /// <summary>Whether etcd was queried through SSH tunnels.</summary>
     public bool IsThroughSsh { get; init; }
 
-    /// <summary>The error that occurs because the topology and the staging folder disagree; null if they agree.</summary>
+    /// <summary>Null unless the topology and the staging folder disagree.</summary>
     public EtcdHaException? StagingError { get; init; }
 
     /// <summary>The comparison of the members' data hashes; empty if the data was not compared.</summary>

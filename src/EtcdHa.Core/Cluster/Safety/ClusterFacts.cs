@@ -47,18 +47,16 @@ internal sealed partial record ClusterFacts(
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members of this cluster that are missing from the topology. Each entry contains a member's name and URL, in the form
-    /// <c>name at URL</c>. A member is included if it is running or has this cluster's data. This property is filled only if etcd's own
-    /// member list could not be read or is outdated.
+    /// The members that are running or have this cluster's data, but are not in the topology, as <c>name at URL</c>. Filled only if etcd's
+    /// member list is unknown or outdated.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
     public int Majority => (Topology.Members.Count / 2) + 1;
 
     /// <summary>
-    /// The etcd cluster ID; null if the cluster has not been started yet. The ID normally comes from the topology. If the topology has no
-    /// ID, the ID is read from the etcd data on the hosts. Only hosts that were installed from this topology count. If those hosts have
-    /// different IDs, the most common ID is used.
+    /// The topology's cluster ID, or else the most common ID on the hosts that were installed from this topology. Null if the cluster has
+    /// not been started yet.
     /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
@@ -79,10 +77,7 @@ internal sealed partial record ClusterFacts(
     public bool IsBootstrapped
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
-    /// <summary>
-    /// Whether the cluster's initial-cluster-token is known. A token that EtcdHa generated is recorded only in the staging folder, so the
-    /// token is unknown if that folder is missing.
-    /// </summary>
+    /// <summary>Whether the initial-cluster-token is known. A generated token is recorded only in the staging folder.</summary>
     public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
@@ -109,9 +104,7 @@ internal sealed partial record ClusterFacts(
         HostRole role => role is HostRole.Empty or HostRole.Leftover,
     });
 
-    /// <summary>
-    /// The text of a PowerShell command that the operator can run to update the topology and the staging folder from the hosts.
-    /// </summary>
+    /// <summary>The command line that updates the topology and the staging folder from the hosts.</summary>
     public string Refresh => CommandText.Refresh(Topology, Staged.Path);
 
     private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
@@ -190,8 +183,7 @@ internal sealed partial record ClusterFacts(
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
-    // Checks whether etcd on the host is configured with the topology's initial-cluster-token. After members were added or removed, the
-    // cluster ID can no longer be computed from the topology. The token, however, still identifies the cluster.
+    // After a membership change, the cluster ID can no longer be computed from the topology, but the token still identifies the cluster.
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));

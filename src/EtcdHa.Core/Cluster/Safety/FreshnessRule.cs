@@ -9,18 +9,15 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>Prevents a stale topology or staging folder from overwriting newer state on the hosts.</summary>
 internal static class FreshnessRule
 {
-    /// <summary>
-    /// Refuses a command if the cluster ID in the topology is outdated. This happens after a restore, because a restore gives the cluster a
-    /// new ID.
-    /// </summary>
+    /// <summary>Refuses a topology whose cluster ID is outdated, as it is after a restore.</summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
         => !(request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)) && NewerClusterId(facts) is { } newer
             ? Stale(facts, newer)
             : null;
 
     /// <summary>
-    /// Refuses a command if the topology is outdated and lacks some of the cluster's current members. With such a topology, a running
-    /// cluster that has moved to other hosts would appear to be lost. Restoring it from a backup would then start a second cluster.
+    /// Refuses a topology that lacks current members. A cluster that has moved to other hosts would appear to be lost, and a restore would
+    /// then start a second cluster.
     /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
@@ -29,10 +26,7 @@ internal static class FreshnessRule
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop or Migrate) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
-    /// <summary>
-    /// Refuses a command if an outdated topology or staging folder would make it overwrite the hosts with an old CA, old certificates, an
-    /// old member list or an old etcd version.
-    /// </summary>
+    /// <summary>Refuses to overwrite the hosts with an old CA, old certificates, an old member list or an old etcd version.</summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =
@@ -95,8 +89,7 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Detects an outdated staging folder by comparing its certificates with the certificates on the hosts. All hosts are compared, not only
-    // those that the command changes, because those may have no certificates. For example, a member under repair may have lost its files.
+    // All hosts are compared, because the targets may have no certificates. For example, a member under repair may have lost its files.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -156,13 +149,11 @@ internal static class FreshnessRule
         Restore when request.RollsBack => MemberDifferences(facts),
         Auxiliary or Restore or Migrate => [],
 
-        // For a command that adds, removes, repairs or changes a member, compare only the member names in the topology with etcd's member
-        // list. The peer URLs may legitimately differ after an interrupted membership change, so the command itself checks them later.
+        // Compare only the names. The peer URLs may differ after an interrupted membership change, so the command checks them itself.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // The operations in the next line can run with an outdated topology, because they do not write the member list to any host. Compare
-        // only the members that the operation acts on: their names and addresses in the topology must match etcd's member list.
+        // These operations do not write the member list to any host, so only their targets must match it.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

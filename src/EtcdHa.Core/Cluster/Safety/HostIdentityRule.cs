@@ -2,19 +2,13 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>
-/// Prevents a command from changing the wrong host. The cluster ID and member ID in the host's etcd data must be those of the member that
-/// the command is meant to change.
-/// </summary>
+/// <summary>Prevents a command from changing the wrong host. The IDs in the host's data must be those of the target member.</summary>
 internal static class HostIdentityRule
 {
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
             .FirstOrDefault(refusal => refusal is not null);
 
-    /// <summary>
-    /// Returns an error if the host belongs to a different etcd cluster than the topology describes. Otherwise returns null.
-    /// </summary>
     public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
         ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host))
         {
@@ -25,9 +19,8 @@ internal static class HostIdentityRule
     private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
         => facts.RoleOf(host) switch
         {
-            // If a member's host now belongs to a different etcd cluster, refuse every command except Remove-EtcdMember and
-            // Repair-EtcdMember. These two cmdlets are allowed because the operator needs them to remove the member from this cluster's
-            // member list. In this situation, the two cmdlets must not connect to the member's host.
+            // A removal or a repair is needed to take the member out of this cluster's member list. Neither may connect to the foreign
+            // host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

@@ -10,17 +10,13 @@ internal enum HostRole
     Empty,
 
     /// <summary>
-    /// The host has leftover etcd data. The data has a different cluster ID than this cluster, but no other cluster is using the host. This
-    /// can happen after a restore from a snapshot, which changes the cluster ID. A host that was unreachable during the restore still has
-    /// data with the old cluster ID.
+    /// The host has data with another cluster ID, but no other cluster uses the host. For example, it was unreachable during a restore.
     /// </summary>
     Leftover,
 
     /// <summary>The host belongs to another cluster.</summary>
     Foreign,
 
-    /// <summary>
-    /// EtcdHa did not inspect the etcd data on the host, because etcd there does not use the data directory that the topology specifies.
-    /// </summary>
+    /// <summary>The data was not inspected, because etcd on the host does not use the topology's data directory.</summary>
     Unknown,
 }

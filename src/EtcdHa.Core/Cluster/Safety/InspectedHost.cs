@@ -104,18 +104,14 @@ internal sealed partial record InspectedHost(
     public string? KubeadmConfig { get; init; }
 
     /// <summary>
-    /// The members that are listed in etcd's initial-cluster setting on this host. The setting is read from the host's kubeadmcfg.yaml,
-    /// because EtcdHa keeps that file up to date. If that file is missing, the setting is read from the etcd manifest. The manifest can be
-    /// outdated: it lists only the members that existed when etcd first started on this host.
+    /// The members in the initial-cluster setting of kubeadmcfg.yaml, which EtcdHa keeps up to date. Without that file, they come from the
+    /// manifest, which lists only the members at etcd's first start on this host.
     /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
             .Select(entry => (entry.Groups[1].Value, entry.Groups[2].Value));
 
-    /// <summary>
-    /// Whether etcd is installed on the host: etcd is running, its static pod manifest exists, or Stop-EtcdMember has moved the manifest
-    /// aside.
-    /// </summary>
+    /// <summary>Whether etcd is running, has a manifest, or was stopped with Stop-EtcdMember.</summary>
     public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
 
     /// <summary>The cluster ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
@@ -126,10 +122,7 @@ internal sealed partial record InspectedHost(
 
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
-    /// <summary>
-    /// The etcd version in the member's manifest. The version is known only if the member is running or was stopped with Stop-EtcdMember;
-    /// otherwise it is null.
-    /// </summary>
+    /// <summary>The etcd version in the manifest; null unless the member is running or was stopped with Stop-EtcdMember.</summary>
     public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);

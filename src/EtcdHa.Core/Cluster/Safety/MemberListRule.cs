@@ -5,10 +5,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>The precondition of a membership change: except for the changed member, etcd's member list must match the topology.</summary>
 internal static class MemberListRule
 {
-    /// <summary>
-    /// Finds the entry in etcd's member list that has the same peer URL as the given member of the topology. The search does not use the
-    /// member's name, because a different member may have taken over that name.
-    /// </summary>
+    /// <summary>Finds a member's entry by its peer URL, because a different member may have taken over its name.</summary>
     public static EtcdQuorumMember? Find(EtcdQuorum cluster, EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 

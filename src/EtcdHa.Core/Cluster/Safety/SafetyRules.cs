@@ -3,15 +3,16 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>The safety checks that a command must pass before it makes its first change to a cluster.</summary>
+/// <summary>
+/// The rules that every command must pass before its first change. They are pure functions of the <c>ClusterFacts</c>, as are the
+/// preconditions of each <c>ChangeRequest</c> in this folder.
+/// </summary>
 internal static class SafetyRules
 {
-    /// <summary>Returns the error of the first safety rule that forbids the requested change; null if no rule forbids it.</summary>
-    /// <remarks>
-    /// The rules are ordered so that the error names the root cause. For example, an interrupted restore can make a host look as if it
-    /// belongs to another cluster. The rule that detects an interrupted restore therefore runs before the rule that detects hosts of other
-    /// clusters.
-    /// </remarks>
+    /// <summary>
+    /// Returns the error of the first rule that refuses the request, or null. The order makes the error name the root cause. For example,
+    /// an interrupted restore can make a host look foreign, so it is detected first.
+    /// </summary>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => (request.WorksOnReadOnlyCluster ? null : ReadOnlyRule.Refusal(facts.Topology))
             ?? UnfinishedRule.OfRestore(facts, request)
@@ -25,8 +26,7 @@ internal static class SafetyRules
             ?? BackupProtectionRule.Refusal(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // Checks that etcd could start safely on each member's host (see NextStartRule). The quorum guard repeats this check just before it
-    // stops or starts a member. Checking here as well lets the command fail before it has changed anything.
+    // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

@@ -27,10 +27,7 @@ internal sealed record StagedFacts(string Path)
     /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
     public ClusterRecord? Record { get; init; }
 
-    /// <summary>
-    /// The leaf certificates in the staging folder. The dictionary key is the member name and the certificate name, such as
-    /// <c>etcd/peer</c>.
-    /// </summary>
+    /// <summary>The leaf certificates, by member name and certificate name, such as <c>etcd/peer</c>.</summary>
     public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
         = new Dictionary<(string, string), PlacedCertificate>();
 }

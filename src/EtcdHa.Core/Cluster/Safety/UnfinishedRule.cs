@@ -7,10 +7,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or membership change.</summary>
 internal static class UnfinishedRule
 {
-    /// <summary>
-    /// Checks whether the cluster has an unfinished restore from a snapshot. Returns true only if the cluster cannot reach a quorum until
-    /// that restore is finished.
-    /// </summary>
+    /// <summary>Checks for an unfinished restore without which the cluster cannot reach a quorum.</summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
         InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
@@ -26,8 +23,8 @@ internal static class UnfinishedRule
     }
 
     /// <summary>
-    /// Returns the hosts that still have the temporary files of a finished restore. Those files hold a full copy of the etcd data. A
-    /// restore counts as finished if the cluster has a quorum and every host with such files has its etcd manifest installed.
+    /// Returns the hosts that still have the working files of a finished restore, which hold a full copy of the data. A restore is finished
+    /// if the cluster has a quorum and all such hosts are installed.
     /// </summary>
     public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
     {
@@ -44,8 +41,8 @@ internal static class UnfinishedRule
     }
 
     /// <summary>
-    /// Checks whether a command removes or replaces the last member that still has the old etcd version of an unfinished upgrade. Once that
-    /// member is gone, etcd raises the cluster version, and the upgrade can no longer be rolled back.
+    /// Checks whether a command removes or replaces the last member with the old version of an unfinished upgrade. etcd then raises the
+    /// cluster version, which makes a rollback impossible.
     /// </summary>
     public static bool EndsRollback(ClusterFacts facts, ChangeRequest request)
     {
@@ -68,17 +65,14 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // With -AbandonUnfinished, the operator may start a new CA rotation although an earlier rotation is unfinished. This is the only
-        // way to recover if the earlier rotation's staging folder is lost. EtcdHa requires the switch for two reasons. First, an abandoned
-        // rotation can never be finished or undone. Second, the staging folder might not be lost at all, because the operator might have
-        // mistyped its path.
+        // A new rotation is the only option if the earlier one's staging folder is lost. It needs -AbandonUnfinished, because an abandoned
+        // rotation can never be finished or undone, and the operator may only have mistyped the folder's path.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
-        // This is safe, because the certificates in that folder are consistent with the certificates on the hosts.
+        // Most commands are safe with the rotation's own staging folder, because its certificates are consistent with the hosts.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && RecordedRotation(facts) is not null;
@@ -113,9 +107,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // An interrupted membership change does not block the four operations below, because the operator needs them to finish or undo the
-        // change. Each of these operations checks for itself whether the interrupted change was for the member that the operation targets.
-        // A migration also checks the learners itself.
+        // These operations are needed to finish or undo the change. Each checks itself whether the interrupted change was for its target. A
+        // migration also checks the learners itself.
         if (operation is AddMember or RemoveMember or RepairMember or Restore or Migrate)
         {
             return null;

@@ -5,28 +5,20 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Generates the kubeadm ClusterConfiguration that connects a control plane to this etcd cluster. Its <c>etcd.external</c> section lists
-/// every member's client URL and the paths of the API server's etcd certificate files. When this section has certificate files, kubeadm
-/// requires https URLs and all three files (CA certificate, client certificate and key).
+/// Generates the kubeadm ClusterConfiguration that connects a control plane to this cluster. If <c>etcd.external</c> has certificate files,
+/// kubeadm requires https URLs and all three files.
 /// </summary>
 internal static class ExternalConfigWriter
 {
-    /// <summary>kubeadm's default path of the etcd CA certificate on a control plane host.</summary>
     public const string DefaultCaFile = EtcdTopology.DefaultCertificatesDirectory + "/etcd/ca.crt";
 
-    /// <summary>kubeadm's default path of the API server's etcd client certificate.</summary>
     public const string DefaultCertFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.crt";
 
-    /// <summary>kubeadm's default path of the private key for the API server's etcd client certificate.</summary>
     public const string DefaultKeyFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.key";
 
-    /// <summary>
-    /// Validates the arguments and returns a kubeadm ClusterConfiguration that uses this cluster as external etcd. No file is written.
-    /// </summary>
-    /// <param name="apiVersion">The kubeadm API version, v1beta3 or v1beta4. Null selects the newest API version that the control plane's
-    /// kubeadm supports.</param>
-    /// <exception cref="EtcdTopologyException">The Kubernetes version, the kubeadm API version or a file path is invalid. If the API
-    /// version is older than v1beta3, the error ID is <c>ExternalConfigApiVersionUnsupported</c>.</exception>
+    /// <param name="apiVersion">v1beta3 or v1beta4. Null selects the newest that the control plane's kubeadm supports.</param>
+    /// <exception cref="EtcdTopologyException">A version or a path is invalid. <c>ExternalConfigApiVersionUnsupported</c> if the API
+    /// version is older than v1beta3.</exception>
     public static EtcdExternalConfig Write(
         EtcdTopology topology, string kubernetesVersion, string? apiVersion, string caFile, string certFile, string keyFile)
     {

@@ -7,12 +7,8 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 /// <summary>Checks that the members' kubeadm files agree on every cluster-wide setting. An omitted value is equal to its default.</summary>
 internal static class KubeadmConfigConsistency
 {
-    /// <summary>
-    /// Compares the cluster-wide settings in the members' kubeadm configuration files, and throws at the first setting that differs. The
-    /// error names the two files that disagree.
-    /// </summary>
-    /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the versions in the files are not
-    /// compared.</param>
+    /// <summary>Throws at the first setting that differs, and names the two files.</summary>
+    /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the files' versions are not compared.</param>
     public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
@@ -51,10 +47,7 @@ internal static class KubeadmConfigConsistency
         }
     }
 
-    /// <summary>
-    /// Returns the longest <c>initial-cluster</c> list in the members' files. If members were added one at a time, only the file of the
-    /// last added member lists all members.
-    /// </summary>
+    /// <summary>If members were added one at a time, only the last member's <c>initial-cluster</c> lists all members.</summary>
     public static IReadOnlyList<(string Name, MemberUrl Url)> LongestMemberList(IEnumerable<KubeadmMember> members)
         => members.Select(m => m.Cluster).MaxBy(cluster => cluster.Count)!;
 

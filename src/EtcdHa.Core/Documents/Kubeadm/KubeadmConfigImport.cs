@@ -7,15 +7,12 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed record KubeadmConfigText(string Source, string Text);
 
 /// <summary>
-/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from etcd's <c>initial-cluster</c>
-/// argument in those files. If no file is given for a member, that member is assumed to use the same ports as the other members. A setting
-/// that a topology cannot express causes an error instead of being silently ignored.
+/// Builds a topology from the members' kubeadm configuration files. The member list comes from <c>initial-cluster</c>, and a member without
+/// a file is assumed to use the same ports as the others. A setting that a topology cannot express is an error.
 /// </summary>
 internal static partial class KubeadmConfigImport
 {
-    /// <summary>Builds a topology from the kubeadm configuration files of some or all members of a cluster, one file per member.</summary>
-    /// <param name="kubernetesVersion">The Kubernetes version to use instead of the version in the files; null to use the files'
-    /// version.</param>
+    /// <param name="kubernetesVersion">Overrides the version in the files, unless it is null.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column).
     /// <c>KubeadmConfig…</c>: the files contradict each other or have settings that a topology cannot express. Also the errors of
     /// <see cref="TopologyRules.Validate"/>.</exception>
@@ -35,8 +32,7 @@ internal static partial class KubeadmConfigImport
     }
 
     /// <summary>
-    /// Combines the members' kubeadm configurations into one topology. This method does not check that the topology reproduces the members'
-    /// existing static pod manifests. The caller must check that.
+    /// Combines the configurations into one topology. The caller must check that the topology reproduces the members' manifests.
     /// </summary>
     /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
     /// <param name="complete">Adds the settings that kubeadm's configuration cannot express, before the topology is validated.</param>
@@ -74,15 +70,13 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Returns the Kubernetes version from a kubeadm configuration file, with any vendor suffix removed. For example, v1.27.6+vmware.1
-    // becomes v1.27.6, and v1.28.4-eks-8cb36c9 becomes v1.28.4.
+    // Removes a vendor suffix: v1.27.6+vmware.1 becomes v1.27.6, and v1.28.4-eks-8cb36c9 becomes v1.28.4.
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;
         if (VendorVersion().Match(version ?? "") is not { Success: true } match)
         {
-            // Besides version numbers, kubeadm accepts labels such as "stable" or "latest-1" as the Kubernetes version. Return null for
-            // such a label, because the version that it stands for changes over time.
+            // kubeadm also accepts labels such as "stable" or "latest-1". Return null for a label, because its version changes over time.
             return KubernetesVersion.TryParse(version, out _) ? version : null;
         }
 
@@ -90,8 +84,7 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Returns the API version, such as v1beta4, of an imported kubeadm configuration file. If the user specified a Kubernetes version and
-    // that version of kubeadm does not support the file's API version, this method adds a warning and returns null.
+    // Returns null if the kubeadm version that the user specified does not support the file's API version.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -151,16 +144,14 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Compares one list, such as the extra etcd arguments, across all members' kubeadm configurations. Returns the items that have the same
-    // name and values for every member.
+    // Returns the items that have the same name and values for every member.
     private static T[] SharedItems<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
     {
         ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // Returns the longest common suffix of the given lists. The caller uses this method to find the certificate SANs that all members
-    // share, because the shared SANs are at the end of each member's SAN list.
+    // The SANs that all members share are at the end of each member's list.
     private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];

@@ -8,9 +8,8 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed record KubeadmConfigFile(string Source, KubeadmEtcdConfig Config, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown, misspelled or duplicate field causes an
-/// error that gives the field's line and column. kubeadm itself only warns about such a field and ignores it. With kubeadm, a misspelled
-/// SAN field would therefore produce certificates that lack those SANs.
+/// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown or duplicate field is an error. kubeadm
+/// only warns about such a field, so a misspelled SAN field would produce certificates without those SANs.
 /// </summary>
 internal sealed class KubeadmConfigReader
 {
@@ -21,9 +20,8 @@ internal sealed class KubeadmConfigReader
 
     private KubeadmConfigReader(string source, string apiVersion) => (_source, _fields) = (source, new KubeadmFields(apiVersion));
 
-    /// <summary>Parses the text of a kubeadm configuration file.</summary>
-    /// <exception cref="EtcdTopologyException">The file is malformed (error IDs that start with <c>TopologyFile</c>, with line and column),
-    /// or has settings that a topology cannot express (error IDs that start with <c>KubeadmConfig</c>).</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the file is malformed (with line and column). <c>KubeadmConfig…</c>:
+    /// it has settings that a topology cannot express.</exception>
     public static KubeadmConfigFile Read(string text, string source)
     {
         KubeadmDocuments documents = KubeadmDocuments.Read(text, source);
@@ -110,8 +108,7 @@ internal sealed class KubeadmConfigReader
         };
     }
 
-    // Reads the environment variables in the kubeadm configuration's extraEnvs field. If several variables have the same name, the last one
-    // is used, as in kubeadm.
+    // If several variables have the same name, the last one wins, as in kubeadm.
     private IEnumerable<EtcdEnvironmentVariable> ExtraEnvs(YamlMapReader local)
     {
         foreach (IGrouping<string, EtcdEnvironmentVariable> variable in local
@@ -127,8 +124,7 @@ internal sealed class KubeadmConfigReader
         }
     }
 
-    // Reads the extraArgs field of a kubeadm configuration. In API versions v1beta1 to v1beta3, the field is a map, and this method sorts
-    // its entries by name, as kubeadm does. In v1beta4, the field is a list, and this method keeps the list's order.
+    // Before v1beta4, extraArgs is a map, which kubeadm sorts by name. In v1beta4, it is a list that keeps its order.
     private EtcdNameValue[] ExtraArgs(YamlMapReader local) => _fields.ApiVersion == KubeadmApiVersions.WithLists
         ? [.. local.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
             .Select(a => new EtcdNameValue(a.RequiredText("name"), a.Text("value") ?? ""))]
@@ -163,7 +159,7 @@ internal sealed class KubeadmConfigReader
     private void NoteUnused(YamlMapReader map, string prefix, IReadOnlyList<string> known, params string[] used) =>
         _unused.AddRange(known.Except(["apiVersion", "kind", .. used]).Where(f => map.Find(f) is not null).Select(f => prefix + f));
 
-    // Reads a text field. Returns null for an empty string, because kubeadm treats an empty string as not set.
+    // kubeadm treats an empty string as not set.
     private static string? NonEmptyText(YamlMapReader map, string name) => map.Text(name) is { Length: > 0 } text ? text : null;
 
     private List<string> Warnings(KubeadmDocuments documents)

@@ -5,23 +5,16 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Writes a member's kubeadm configuration file, in the kubeadm API version that the topology specifies. As in the kubeadm HA etcd guide,
-/// the file has two YAML documents. InitConfiguration holds the member's name and address. ClusterConfiguration holds <c>etcd.local</c>.
-/// Without InitConfiguration, every member's certificates would get the name and address of the machine that runs kubeadm
-/// (kubernetes/website#31287). The field order, quoting and indentation follow the guide: each level is indented by four spaces, and list
-/// items are not indented.
+/// Writes a member's kubeadm configuration, with the field order, quoting and indentation of the kubeadm guide. InitConfiguration holds the
+/// member's name and address. Without it, every member's certificates would get those of the machine that runs kubeadm
+/// (kubernetes/website#31287).
 /// </summary>
 internal static class KubeadmConfigWriter
 {
-    /// <summary>
-    /// Returns the text of a member's kubeadmcfg.yaml, with LF line endings. The output is deterministic and omits values that equal
-    /// kubeadm's defaults.
-    /// </summary>
-    /// <param name="clusterConfigurationOnly">Whether to omit the InitConfiguration document. The kubeadm HA etcd guide omitted it for the
-    /// kubeadm API versions v1beta1 and v1beta2.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration cannot be omitted in the
-    /// topology's kubeadm API version. Errors that start with <c>KubeadmApiVersion</c>: kubeadm does not support that API version, or the
-    /// topology has a setting that the API version cannot express.</exception>
+    /// <summary>Returns the text of kubeadmcfg.yaml. It is deterministic, has LF line endings and omits kubeadm's defaults.</summary>
+    /// <param name="clusterConfigurationOnly">Omits InitConfiguration, as the kubeadm guide did for v1beta1 and v1beta2.</param>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>. <c>KubeadmApiVersion…</c>: kubeadm does not
+    /// support the API version, or the API version cannot express a setting.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
     {
         CheckShape(topology, clusterConfigurationOnly);
@@ -42,10 +35,6 @@ internal static class KubeadmConfigWriter
         return yaml.ToString();
     }
 
-    /// <summary>
-    /// Throws if the caller wants a kubeadm configuration without the InitConfiguration document, but the topology's kubeadm API version
-    /// requires that document. Only v1beta1 and v1beta2 allow it to be omitted.
-    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
@@ -78,8 +67,7 @@ internal static class KubeadmConfigWriter
         }
     }
 
-    // Writes the ClusterConfiguration document. The settings are not checked here, because topology validation has already rejected any
-    // setting that the kubeadm API version does not support.
+    // Topology validation has already rejected the settings that the API version does not support.
     private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
     {
         Head(yaml, config.ApiVersion, "ClusterConfiguration");
@@ -108,7 +96,7 @@ internal static class KubeadmConfigWriter
             return;
         }
 
-        // In kubeadm API versions before v1beta4, extraArgs is a YAML map, so each etcd argument can appear only once.
+        // Before v1beta4, extraArgs is a map, so each argument can appear only once.
         yaml.Line(8, "extraArgs:");
         foreach (EtcdNameValue argument in config.ExtraArgs)
         {

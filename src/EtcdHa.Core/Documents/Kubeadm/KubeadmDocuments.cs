@@ -11,13 +11,10 @@ internal sealed record KubeadmDocuments
 
     private static readonly string[] TypeMeta = ["apiVersion", "kind"];
 
-    /// <summary>The kinds of kubeadm configuration documents that kubeadm does not read when it sets up etcd.</summary>
+    /// <summary>The kinds that kubeadm does not read when it sets up etcd.</summary>
     private static readonly string[] OtherKinds = ["JoinConfiguration", "ResetConfiguration", "UpgradeConfiguration", "ClusterStatus"];
 
-    /// <summary>
-    /// Maps each obsolete kubeadm API version to the last kubeadm release that can still migrate configuration files in that API version.
-    /// The values come from util/config/common.go in kubeadm's source.
-    /// </summary>
+    /// <summary>The last kubeadm release that can migrate each obsolete API version (kubeadm's util/config/common.go).</summary>
     private static readonly Dictionary<string, string> LastReader = new(StringComparer.Ordinal)
     {
         ["v1alpha1"] = "v1.11",
@@ -29,10 +26,8 @@ internal sealed record KubeadmDocuments
     public YamlMap? InitConfiguration { get; private init; }
     public YamlMap? ClusterConfiguration { get; private init; }
 
-    /// <summary>The <c>kind</c> of each YAML document in the kubeadm configuration file that does not affect etcd.</summary>
     public required IReadOnlyList<string> IgnoredKinds { get; init; }
 
-    /// <summary>Reads the YAML documents in a kubeadm configuration file and classifies them by their <c>kind</c>.</summary>
     public static KubeadmDocuments Read(string text, string source)
     {
         Dictionary<string, YamlMap> found = new(StringComparer.Ordinal);
@@ -70,7 +65,7 @@ internal sealed record KubeadmDocuments
         };
     }
 
-    // Reads only apiVersion and kind from a kubeadm YAML document. The remaining fields cannot be validated until the kind is known.
+    // Reads only apiVersion and kind. The other fields cannot be validated until the kind is known.
     private static (YamlMapReader Head, string Group, string Version, string Kind) Head(YamlTree document, string source)
     {
         YamlTree fields = document is YamlMap map

@@ -4,9 +4,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// The etcd settings in a member's kubeadm configuration, in a form that works for every kubeadm API version. The settings are built from a
-/// topology, or read from a kubeadm configuration file without applying defaults. When the settings are written to a file, null properties
-/// are omitted, so that kubeadm uses its defaults for them.
+/// The etcd settings of a member's kubeadm configuration, for every kubeadm API version. A null property is omitted from the file, so
+/// kubeadm uses its default. The other types in this folder read and write kubeadm's files, and convert between them and a topology.
 /// </summary>
 internal sealed record KubeadmEtcdConfig
 {
@@ -14,23 +13,18 @@ internal sealed record KubeadmEtcdConfig
     public required string ApiVersion { get; init; }
 
     /// <summary>
-    /// Whether the kubeadm API version is v1beta4. That version stores extra arguments as a list, so their order and any duplicates are
-    /// preserved. v1beta4 also adds fields for extra environment variables, the key algorithm, certificate validity periods and timeouts.
+    /// True for v1beta4, which stores extra arguments as a list, with order and duplicates. It also adds environment variables, the key
+    /// algorithm, certificate validity periods and timeouts.
     /// </summary>
     public bool HasLists => ApiVersion == KubeadmApiVersions.WithLists;
 
-    /// <summary>
-    /// The node name, trimmed and converted to lower case as kubeadm does. If the value is null, kubeadm uses the host name of the machine
-    /// on which kubeadm runs.
-    /// </summary>
+    /// <summary>Trimmed and in lower case, as in kubeadm. If null, kubeadm uses the host name of the machine that it runs on.</summary>
     public string? NodeName { get; init; }
 
-    /// <summary>
-    /// The advertise address. If null, kubeadm uses the address of the default route's interface on the machine it runs on.
-    /// </summary>
+    /// <summary>If null, kubeadm uses the address of the default route's interface on the machine that it runs on.</summary>
     public string? AdvertiseAddress { get; init; }
 
-    /// <summary>The Kubernetes version. If null, kubeadm looks up the latest version online.</summary>
+    /// <summary>If null, kubeadm looks up the latest version online.</summary>
     public string? KubernetesVersion { get; init; }
 
     public string? CertificatesDirectory { get; init; }
@@ -41,7 +35,7 @@ internal sealed record KubeadmEtcdConfig
     /// <summary>The cluster-wide <c>imageRepository</c>. The value in <c>etcd.local</c> takes precedence.</summary>
     public string? ClusterImageRepository { get; init; }
 
-    /// <summary>The value of <c>etcd.local.imageRepository</c> in the kubeadm configuration: the repository of the etcd image.</summary>
+    /// <c>etcd.local.imageRepository</c>.
     public string? ImageRepository { get; init; }
 
     public string? ImageTag { get; init; }
@@ -50,9 +44,8 @@ internal sealed record KubeadmEtcdConfig
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 
     /// <summary>
-    /// The extra etcd arguments, unsorted. If they were read from a kubeadm configuration file, they are in the same order as in that file.
-    /// If they were generated from a topology, they are in the same order as in the kubeadm HA etcd guide. For the order in which kubeadm
-    /// applies the arguments, see <see cref="ConvertedExtraArgs"/>.
+    /// In the order of the file, or of the kubeadm guide if generated from a topology. See <see cref="ConvertedExtraArgs"/> for the order
+    /// in which kubeadm applies them.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; } = [];
 
@@ -62,8 +55,7 @@ internal sealed record KubeadmEtcdConfig
     public TimeSpan? HealthCheckTimeout { get; init; }
 
     /// <summary>
-    /// The extra etcd arguments in the order in which kubeadm applies them. In the API versions v1beta1 to v1beta3, kubeadm sorts the
-    /// arguments by name (kubeadm apis/kubeadm/v1beta3/conversion.go). In v1beta4, kubeadm keeps their order and keeps duplicates.
+    /// The extra arguments in the order in which kubeadm applies them: sorted by name before v1beta4 (apis/kubeadm/v1beta3/conversion.go).
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ConvertedExtraArgs =>
         HasLists ? ExtraArgs : [.. ExtraArgs.OrderBy(a => a.Name, StringComparer.Ordinal)];

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// The valid field names in a kubeadm configuration file, for each API version from v1beta1 to v1beta4. The names come from kubeadm's
-/// apis/kubeadm/*/types.go. Fields that do not affect etcd are listed too, so that they are not mistaken for misspelled fields.
+/// The valid field names of each kubeadm API version, from kubeadm's apis/kubeadm/*/types.go. Fields that do not affect etcd are listed
+/// too, so that they are not reported as misspelled.
 /// </summary>
 internal sealed record KubeadmFields(string ApiVersion)
 {
@@ -12,7 +12,6 @@ internal sealed record KubeadmFields(string ApiVersion)
     private bool SinceV1Beta2 => ApiVersion is not "v1beta1";
     private bool SinceV1Beta3 => ApiVersion is "v1beta3" or "v1beta4";
 
-    /// <summary>The valid field names in kubeadm's InitConfiguration, the document that holds the node's name and address.</summary>
     public IReadOnlyList<string> InitConfiguration =>
     [
         .. TypeMeta, "bootstrapTokens", "nodeRegistration", "localAPIEndpoint",
@@ -21,7 +20,6 @@ internal sealed record KubeadmFields(string ApiVersion)
         .. When(IsV1Beta4, "dryRun", "timeouts"),
     ];
 
-    /// <summary>The valid field names in kubeadm's ClusterConfiguration, the document that holds the <c>etcd</c> settings.</summary>
     public IReadOnlyList<string> ClusterConfiguration =>
     [
         .. TypeMeta, "etcd", "networking", "kubernetesVersion", "controlPlaneEndpoint", "apiServer", "controllerManager", "scheduler",

@@ -3,13 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>
-/// The settings of one etcd member, read from a kubeadm configuration file. The member's name, URLs and ports are derived from the file, so
-/// that they can be stored in a topology.
-/// </summary>
+/// <summary>A member's name, URLs and ports, derived from its kubeadm configuration file.</summary>
 internal sealed class KubeadmMember
 {
-    /// <summary>The names of the etcd arguments whose values EtcdHa generates from the topology.</summary>
+    /// <summary>The etcd arguments that EtcdHa generates from the topology.</summary>
     private static readonly string[] GeneratedArguments =
     [
         "initial-cluster", "initial-cluster-state", MemberArguments.InitialClusterToken, "name", "listen-peer-urls", "listen-client-urls",
@@ -52,16 +49,10 @@ internal sealed class KubeadmMember
 
     public string Source => _file.Source;
 
-    /// <summary>
-    /// The member's name. This is the node name in the kubeadm configuration file. If the file has no node name, this is the value of
-    /// etcd's <c>name</c> argument.
-    /// </summary>
+    /// <summary>The node name, or etcd's <c>name</c> argument if the file has no node name.</summary>
     public string Name { get; }
 
-    /// <summary>
-    /// The members that etcd's <c>initial-cluster</c> argument lists, in order. If the kubeadm configuration file lacks that argument, the
-    /// list contains only this member.
-    /// </summary>
+    /// <summary>The entries of <c>initial-cluster</c>, in order. Only this member if the file lacks that argument.</summary>
     public IReadOnlyList<(string Name, MemberUrl Url)> Cluster { get; }
 
     /// <summary>The member's peer URL, which contains its IP address or its DNS name.</summary>
@@ -72,18 +63,12 @@ internal sealed class KubeadmMember
 
     public int ClientPort => ClientUrl.Port;
 
-    /// <summary>
-    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file has a custom
-    /// <c>listen-metrics-urls</c> value that cannot be expressed as just a loopback port.
-    /// </summary>
+    /// <summary>The metrics port on the loopback address. Null if <c>listen-metrics-urls</c> is anything other than such a port.</summary>
     public int? Metrics { get; }
 
     public string? Token => Argument(MemberArguments.InitialClusterToken);
 
-    /// <summary>
-    /// The member's extra etcd arguments from the kubeadm configuration file. Arguments that EtcdHa generates from the topology, such as
-    /// <c>name</c> and the usual URLs, are left out.
-    /// </summary>
+    /// <summary>The extra arguments, without those that EtcdHa generates from the topology.</summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
     [
         .. _file.Config.ExtraArgs.Where(
@@ -99,16 +84,15 @@ internal sealed class KubeadmMember
     public IReadOnlyList<string> PeerSans => OtherSans(_file.Config.PeerCertSans);
 
     /// <summary>
-    /// Checks whether an etcd argument contains a URL with this member's IP address or DNS name. Such an argument is specific to this
-    /// member, so it cannot become a cluster-wide argument in the topology.
+    /// Checks whether an argument has a URL with this member's address or DNS name. Such an argument cannot be cluster-wide.
     /// </summary>
     public bool IsNamedIn(EtcdNameValue argument)
         => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host
             && (host == Address || host == Url.Host || host == ClientUrl.Host));
 
     /// <summary>
-    /// Rejects a kubeadm configuration file whose name, peer URL or initial-cluster-state differs from what the topology generates for the
-    /// member. A harmless difference produces only a warning.
+    /// Rejects a name, peer URL or initial-cluster-state that differs from what the topology generates. A harmless difference is only a
+    /// warning.
     /// </summary>
     public void CheckMatchesTopology(EtcdTopology topology, List<string> warnings)
     {
@@ -158,7 +142,7 @@ internal sealed class KubeadmMember
     private string[] OtherSans(IReadOnlyList<string> sans) =>
         [.. sans.Where(s => IpLiteral.Canonical(s) != Address && s != Url.Host).Distinct(StringComparer.Ordinal)];
 
-    // Returns the peer URL that kubeadm gives the member if the configuration file has no initial-cluster argument.
+    // The peer URL that kubeadm uses if the file has no initial-cluster argument.
     private MemberUrl DefaultPeerUrl() => _file.Config.AdvertiseAddress is string address
         ? new("https", IpLiteral.Canonical(address), 2380)
         : throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);

@@ -3,22 +3,19 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>The <c>etcd.external</c> section of a control plane's ClusterConfiguration.</summary>
-/// <param name="Endpoints">The etcd endpoints. Empty if the control plane uses kubeadm's local etcd.</param>
+/// <param name="Endpoints">Empty if the control plane uses kubeadm's local etcd.</param>
 internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
 {
-    // The fields that list etcd endpoints. kubeadm 1.35 added httpEndpoints, which by default has the same values as endpoints.
+    // kubeadm 1.35 added httpEndpoints, which defaults to the values of endpoints.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
-    /// <summary>Parses the external etcd endpoints from the text of a kubeadm ClusterConfiguration.</summary>
-    /// <param name="source">Where the text came from, such as a file path. Used in error messages.</param>
+    /// <param name="source">The origin of the text, such as a file path, for error messages.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: the text is not a kubeadm
     /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)
         => new([.. ListsOf(text, source).Take(1).SelectMany(Values)]);
 
-    /// <summary>
-    /// Replaces the external etcd endpoints in the text of a kubeadm ClusterConfiguration. Everything else is preserved byte for byte.
-    /// </summary>
+    /// <summary>Replaces the endpoints. Everything else is preserved byte for byte.</summary>
     /// <returns>The new text, or null if the text has no endpoints or does not list them one per line.</returns>
     public static string? With(string text, string source, IReadOnlyList<string> endpoints)
     {

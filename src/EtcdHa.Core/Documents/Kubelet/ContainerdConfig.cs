@@ -8,8 +8,7 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// <param name="IsDisabled">Whether the CRI plugin, or a plugin that it needs, is disabled.</param>
 /// <param name="RuntimeType">The type of the default runtime, or null if not set.</param>
 /// <param name="SystemdCgroup">The SystemdCgroup option of the default runtime, or null if not set.</param>
-/// <param name="PluginSystemdCgroup">The CRI plugin's own <c>systemd_cgroup</c> setting. Only containerd's v1 runtime type supports this
-/// setting.</param>
+/// <param name="PluginSystemdCgroup">The plugin's own <c>systemd_cgroup</c>, which only the v1 runtime type supports.</param>
 /// <param name="SandboxImage">The pod sandbox (pause) image, or null if not set.</param>
 internal sealed record ContainerdConfig(
     long Version, bool IsDisabled, string? RuntimeType, bool? SystemdCgroup, bool PluginSystemdCgroup, string? SandboxImage)
@@ -18,15 +17,10 @@ internal sealed record ContainerdConfig(
     private const string CriRuntime = "io.containerd.cri.v1.runtime";
     private const string CriImages = "io.containerd.cri.v1.images";
 
-    /// <summary>
-    /// containerd's <c>registry.config_path</c> setting: the directories with per-registry configuration, separated by colons. Null if the
-    /// setting is absent.
-    /// </summary>
+    /// <c>registry.config_path</c>: directories separated by colons, or null if not set.
     public string? RegistryConfigPath { get; init; }
 
-    /// <summary>
-    /// The registries that containerd's <c>registry.mirrors</c> setting lists, separated by spaces. Null if there are none.
-    /// </summary>
+    /// <summary>The registries in <c>registry.mirrors</c>, separated by spaces. Null if there are none.</summary>
     public string? InlineMirrors { get; init; }
 
     /// <summary>Parses a configuration file or the output of <c>containerd config dump</c>. Returns null if it is not valid TOML.</summary>
@@ -39,8 +33,7 @@ internal sealed record ContainerdConfig(
 
         long version = Find(config, "version") as long? ?? 1;
 
-        // The CRI plugin has a different name in each version of containerd's configuration format. Read the plugin's settings only under
-        // the name for this file's version, because containerd ignores settings under the names of other versions.
+        // The CRI plugin has a different name in each format version, and containerd ignores settings under the other names.
         object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);

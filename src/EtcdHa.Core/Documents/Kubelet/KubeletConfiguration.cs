@@ -6,14 +6,11 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Writes the KubeletConfiguration file of an etcd host. The file starts with the fields that the kubeadm HA etcd guide sets, followed by
-/// the user's settings. The file disables the kubelet's webhook authentication and authorization. Both features need an API server, and the
-/// standalone kubelet on an etcd host has none (kubernetes/kubernetes#68939). Disabling the features is safe only because the kubelet
-/// listens on 127.0.0.1.
+/// Writes the KubeletConfiguration: the fields of the kubeadm guide, then the user's settings. Webhook authentication and authorization are
+/// disabled because they need an API server (kubernetes/kubernetes#68939). That is safe only because the kubelet listens on 127.0.0.1.
 /// </summary>
 internal static class KubeletConfiguration
 {
-    /// <summary>Returns the YAML text of the KubeletConfiguration file.</summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static string Write(KubeletOptions options, KubeletSettings settings)
     {

@@ -1,15 +1,10 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>
-/// The paths of the kubelet's files, and the kubelet settings that the user requested. The defaults follow the kubeadm HA etcd guide,
-/// except for the path of the configuration file.
-/// </summary>
-/// <param name="ManifestDirectory">The static pod manifest folder that the kubelet watches. The kubelet runs every file in it.</param>
-/// <param name="ConfigPath">The path of the KubeletConfiguration file. The kubeadm HA etcd guide puts this file at
-/// kubelet.service.d/kubelet.conf (<see cref="GuideConfigPath"/>). EtcdHa uses a different default, because systemd mistakes a file at the
-/// guide's path for a drop-in, and warns about every line.</param>
-/// <param name="DropInPath">The path of the kubelet's systemd drop-in. The file name must sort after kubeadm's
-/// <c>10-kubeadm.conf</c>.</param>
+/// <summary>The kubelet's paths and the settings that the user requested. The defaults follow the kubeadm guide.</summary>
+/// <param name="ManifestDirectory">The kubelet runs every file in this folder.</param>
+/// <param name="ConfigPath">The KubeletConfiguration file. The default is not <see cref="GuideConfigPath"/>, because systemd mistakes a
+/// file there for a drop-in and warns about every line.</param>
+/// <param name="DropInPath">The file name must sort after kubeadm's <c>10-kubeadm.conf</c>.</param>
 /// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>, or null to use the container runtime's driver.</param>
 /// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>, or null to detect it.</param>
 /// <param name="Setting">Additional KubeletConfiguration fields as a JSON object, or null.</param>
@@ -24,16 +19,12 @@ internal sealed record KubeletOptions(
 {
     public const string DefaultConfigPath = "/etc/kubernetes/kubelet-etcd.yaml";
 
-    /// <summary>The path of the KubeletConfiguration file, as given in the kubeadm HA etcd guide.</summary>
     public const string GuideConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
 
-    /// <summary>The path of the kubelet's systemd drop-in file, as given in the kubeadm HA etcd guide.</summary>
+    /// <summary>The same path as in the kubeadm guide.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
 
-    /// <summary>
-    /// Returns the kubelet options for a member's host. The member's settings override the topology's settings, which override the
-    /// defaults.
-    /// </summary>
+    /// <summary>The member's settings override the topology's, which override the defaults.</summary>
     public static KubeletOptions Of(EtcdTopology topology, EtcdMember member)
     {
         (EtcdKubeletOptions own, EtcdKubeletOptions shared) = (member.Kubelet, topology.Kubelet);

@@ -11,9 +11,7 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     /// <summary>The kubelet version that removed <c>--allow-privileged</c>.</summary>
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
-    /// <summary>
-    /// From this Kubernetes version on, the kubeadm HA etcd guide tells users to set the kubelet's container runtime endpoint.
-    /// </summary>
+    /// <summary>From this version on, the kubeadm guide sets the container runtime endpoint.</summary>
     public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
     /// <summary>The kubelet version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>
@@ -31,7 +29,7 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     public static KubeletRelease WithoutCgroupV1 { get; } = new(1, 35);
 
     /// <summary>Parses a Kubernetes version such as <c>v1.33.13</c>. A vendor suffix, as in <c>v1.27.3-gke.100</c>, is ignored.</summary>
-    /// <returns>The Kubernetes major and minor version, such as 1.33; null if the text does not start with a version.</returns>
+    /// <returns>Null if the text does not start with a version.</returns>
     public static KubeletRelease? Read(string? text)
     {
         Match match = Form().Match(text ?? "");
@@ -52,7 +50,6 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     public static bool operator <=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) <= 0;
     public static bool operator >=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) >= 0;
 
-    /// <summary>Returns the major and minor version, such as <c>1.33</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");
 
     [GeneratedRegex(@"\Av?([0-9]{1,5})\.([0-9]{1,5})(?![0-9])", RegexOptions.CultureInvariant)]

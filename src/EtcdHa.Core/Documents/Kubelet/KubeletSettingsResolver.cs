@@ -6,15 +6,11 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// </summary>
 internal static class KubeletSettingsResolver
 {
-    /// <summary>
-    /// Determines the kubelet settings for a host from the requested options, the kubelet's version and the host's container runtimes.
-    /// </summary>
-    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If the output is null or cannot be parsed, the topology's
-    /// Kubernetes version is used.</param>
-    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c> or <c>KubeletFieldUnsupported</c>: the host's kubelet does not support
-    /// the requested configuration format. The other possible error IDs are <c>KubeletSettingUnsupported</c>,
-    /// <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>,
-    /// <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If it is null or invalid, the topology's version is
+    /// used.</param>
+    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c> or <c>KubeletFieldUnsupported</c>: the kubelet does not support the
+    /// requested format. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
+    /// <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -56,9 +52,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    /// <summary>Selects the container runtime for the kubelet.</summary>
-    /// <param name="endpoint">The configured CRI socket of the container runtime, or null to detect the runtime on the host.</param>
-    /// <exception cref="EtcdHostException"><c>DockershimRemoved</c>, or an error whose ID starts with <c>ContainerRuntime</c>.</exception>
+    /// <param name="endpoint">The configured CRI socket, or null to detect the runtime.</param>
+    /// <exception cref="EtcdHostException"><c>DockershimRemoved</c>, <c>ContainerRuntime…</c>.</exception>
     public static ObservedRuntime? RuntimeFor(
         string host, string? endpoint, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
@@ -89,9 +84,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the host's container runtimes that the kubelet could use. Two special rules apply if the host has Docker and the kubelet
-    // version is 1.23 or older. First, containerd is not returned, because Docker installs containerd for its own use. kubeadm has the same
-    // rule. Second, if cri-dockerd is installed, cri-dockerd is returned instead of Docker.
+    // With Docker and a kubelet up to 1.23, containerd is not a candidate, because Docker installs it for its own use. kubeadm has the same
+    // rule. cri-dockerd takes precedence over Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
@@ -155,8 +149,7 @@ internal static class KubeletSettingsResolver
             : runtime.Endpoint);
     }
 
-    // Validates the cgroup driver that was requested for the kubelet. The kubelet cannot start pods if its cgroup driver differs from the
-    // container runtime's cgroup driver.
+    // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
     private static string ValidateCgroupDriver(
         string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {

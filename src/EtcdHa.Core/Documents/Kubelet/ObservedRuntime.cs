@@ -27,9 +27,7 @@ internal sealed record ObservedRuntime(
     /// <inheritdoc cref="ContainerdConfig.InlineMirrors"/>
     public string? InlineMirrors { get; init; }
 
-    /// <summary>
-    /// The name of the container runtime setting that selects the pod sandbox (pause) image, and where to find that setting.
-    /// </summary>
+    /// <summary>Where the pod sandbox (pause) image is configured.</summary>
     public string SandboxSetting => Runtime switch
     {
         EtcdContainerRuntime.Containerd when Version?.Major >= 2 => "pinned_images.sandbox in /etc/containerd/config.toml",
@@ -39,9 +37,7 @@ internal sealed record ObservedRuntime(
         _ => "the kubelet flag --pod-infra-container-image",
     };
 
-    /// <summary>
-    /// Where the container runtime's cgroup driver is configured: the path of the configuration file and the name of the setting.
-    /// </summary>
+    /// <summary>Where the cgroup driver is configured.</summary>
     public string DriverSetting => Runtime switch
     {
         EtcdContainerRuntime.Containerd => "/etc/containerd/config.toml (SystemdCgroup)",
@@ -49,12 +45,9 @@ internal sealed record ObservedRuntime(
         _ => "/etc/docker/daemon.json (exec-opts native.cgroupdriver)",
     };
 
-    /// <summary>
-    /// Checks whether a CRI endpoint or a socket path refers to this container runtime's socket. <c>/var/run</c> is treated as <c>/run</c>.
-    /// </summary>
+    /// <summary>Accepts a CRI endpoint or a socket path. <c>/var/run</c> is treated as <c>/run</c>.</summary>
     public bool IsAt(string endpoint) => Canonical(endpoint) == Canonical(Socket);
 
-    /// <summary>Returns the runtime and its endpoint, such as <c>Containerd (unix:///run/containerd/containerd.sock)</c>.</summary>
     public override string ToString() => $"{Runtime} ({Endpoint})";
 
     private static string Canonical(string endpoint)

@@ -2,10 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>
-/// Parses the facts that a host reported about its container runtimes. A value that cannot be parsed is treated as unknown and causes no
-/// error.
-/// </summary>
+/// <summary>Parses what a host reported about its container runtimes. A value that cannot be parsed is unknown, not an error.</summary>
 internal static partial class RuntimeFacts
 {
     private const string Systemd = "systemd";
@@ -13,8 +10,8 @@ internal static partial class RuntimeFacts
     private static readonly Version WithNewRuntimes = new(1, 3);
     private static readonly Version Second = new(2, 0);
 
-    /// <summary>Returns the container runtimes whose sockets exist on a host, in the order in which the host reported them.</summary>
-    /// <param name="facts">The host's output, as lines in the format <c>name|value</c>. Lines in any other format are ignored.</param>
+    /// <summary>Returns the runtimes whose sockets exist, in the order in which the host reported them.</summary>
+    /// <param name="facts">Lines in the format <c>name|value</c>. Other lines are ignored.</param>
     public static IReadOnlyList<ObservedRuntime> Read(string facts)
     {
         ILookup<string, string> values = facts.Split('\n')
@@ -45,16 +42,14 @@ internal static partial class RuntimeFacts
         var written = ContainerdConfig.Read(values["containerd-config"]);
         ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;
 
-        // Report the cgroup driver as unknown if the host has neither a containerd binary nor a containerd configuration file, or if the
-        // configuration cannot be read.
+        // The cgroup driver is unknown if the configuration is unreadable, or the host has neither containerd's binary nor its file.
         if (config is null || !(values.Contains("containerd-config") || values.Contains("containerd-version")))
         {
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // Determine the effect of the systemd_cgroup setting in containerd's configuration. containerd 2.x ignores the setting. In
-        // containerd 1.x, the setting works only if the runtime type is io.containerd.runtime.v1.linux, the default before containerd 1.3.
-        // If the runtime type is different, the setting prevents containerd's CRI plugin from loading.
+        // containerd 2.x ignores systemd_cgroup. In 1.x, it works only with the runtime type io.containerd.runtime.v1.linux, the default
+        // before 1.3. With another type, it prevents the CRI plugin from loading.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"
@@ -73,16 +68,14 @@ internal static partial class RuntimeFacts
         };
     }
 
-    // Returns the value of a CRI-O setting. If several configuration files set it, the last one wins. CRI-O reads crio.conf first, and then
-    // the files in crio.conf.d sorted by name.
+    // The last value wins. CRI-O reads crio.conf first, and then the files in crio.conf.d sorted by name.
     private static string? CrioSetting(string name, ILookup<string, string> values)
         => values["crio-config"].Select(l => CrioLine().Match(l)).LastOrDefault(m => m.Groups[1].Value == name)?.Groups[2].Value;
 
     private static string? SandboxOf(string program, ILookup<string, string> values)
         => values[program + "-sandbox"].LastOrDefault(v => v.Length > 0);
 
-    // Returns the cgroup driver that Docker reports, or null. No default is assumed, because Docker's default cgroup driver depends on the
-    // Docker version and on the host's cgroups.
+    // No default is assumed, because it depends on the Docker version and on the host's cgroups.
     private static string? DockerDriver(ILookup<string, string> values)
         => Known(values["docker-driver"].LastOrDefault(v => v.Length > 0)?.Trim());
 

@@ -7,9 +7,6 @@ internal sealed record AlternativeName(string Kind, string Value)
     public const string Dns = "DNS";
     public const string IP = "IP";
 
-    /// <summary>
-    /// Returns the SAN's type and value, such as <c>DNS infra0</c>. The type is included because the value alone is ambiguous: a DNS SAN
-    /// can also contain an IP address.
-    /// </summary>
+    /// <summary>Includes the type, as in <c>DNS infra0</c>, because a DNS SAN can also contain an IP address.</summary>
     public override string ToString() => $"{Kind} {Value}";
 }

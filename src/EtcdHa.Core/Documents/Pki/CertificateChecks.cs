@@ -5,16 +5,12 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Validates certificates more strictly than kubeadm does. kubeadm reuses an existing leaf certificate without checking its key and SANs.
-/// It also reuses an existing CA file without checking that the file holds a CA certificate.
+/// Validates certificates more strictly than kubeadm, which reuses a leaf without checking its key and SANs, and a CA file without checking
+/// that it holds a CA. Most checks mirror one of etcd's, and their comments name the function in Go's crypto/x509 (Go 1.24).
 /// </summary>
-/// <remarks>
-/// Most checks in this class mirror a check that etcd performs through Go's crypto/x509 package (Go 1.24). The comment on each such check
-/// names the corresponding Go function. A CA's path length constraint is not checked.
-/// </remarks>
 internal static class CertificateChecks
 {
-    /// <summary>Returns a description of each problem with a leaf certificate. The list is empty if the certificate is valid.</summary>
+    /// <summary>Returns the problems of a leaf certificate; empty if it is valid.</summary>
     /// <param name="key">The public part of the certificate's private key, or null if the key is missing.</param>
     /// <param name="caPem">The content of the CA file. Any certificate in it may be the signer, because CA rotation uses a bundle of
     /// the old CA and the new CA.</param>
@@ -34,45 +30,36 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            // Check the validity period, because etcd rejects a certificate that has expired or is not yet valid (isValid in Go's
-            // crypto/x509).
+            // Go: isValid.
             ValidityProblem(certificate, now),
-            // A leaf certificate must not be a CA. This rule is EtcdHa's own; etcd does not enforce it.
+            // EtcdHa's own rule. etcd does not enforce it.
             certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null,
-            // Check that the CA signed the certificate, because etcd rejects it otherwise (CheckSignatureFrom, checkSignature and
-            // checkNameConstraints in Go's crypto/x509).
+            // Go: CheckSignatureFrom, checkSignature and checkNameConstraints.
             CertificateChain.Verify(CertificateDocument.ReadAll(certificatePem), CertificateDocument.ReadAll(caPem), now).Problem,
-            // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
+            // Go: X509KeyPair in crypto/tls.
             WrongKey(certificate, key),
-            // Check the certificate's key algorithm. etcd itself is less strict, and rejects only keys on unsupported elliptic curves
-            // (parsePublicKey in Go's crypto/x509).
+            // Stricter than etcd, which rejects only unsupported elliptic curves (parsePublicKey).
             WrongAlgorithm(certificate, expected),
-            // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
-            // crypto/x509).
+            // Go: processExtensions and isValid.
             UnsupportedExtensionProblem(certificate.Extensions),
             // etcd checks the common name only if a flag restricts it (--peer-cert-allowed-cn).
             profile.AllowedCommonNames.Count == 0 || profile.AllowedCommonNames.Contains(certificate.CommonName) ? null
                 : $"common name is '{certificate.CommonName}', not '{string.Join("' or '", profile.AllowedCommonNames)}'",
 
-            // Check that the certificate has the required SANs and extended key usages, because etcd verifies both (VerifyHostname and
-            // checkChainForKeyUsage in Go's crypto/x509).
+            // Go: VerifyHostname and checkChainForKeyUsage.
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
         ];
         return [.. findings.OfType<string>()];
     }
 
-    /// <summary>
-    /// Describes the SANs and key usages that a valid leaf certificate has in addition to the required ones. External CAs often add such
-    /// entries, and etcd accepts them.
-    /// </summary>
+    /// <summary>Describes the SANs and key usages beyond the required ones. External CAs often add them, and etcd accepts them.</summary>
     public static IEnumerable<string> ExtraSansAndUsages(string certificatePem, CertificateProfile profile)
         => CertificateDocument.TryRead(certificatePem, out _) is { } certificate
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
     /// <summary>
-    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The request's
-    /// subject, SANs and key usages must match <paramref name="profile"/> exactly, because a CA might sign wrong values without noticing.
-    /// In contrast, <see cref="CheckLeaf"/> allows a signed certificate to have additional SANs and key usages.
+    /// Returns the problems of a certificate request; empty if it is valid. Unlike in <see cref="CheckLeaf"/>, the subject, SANs and key
+    /// usages must match exactly, because a CA might sign wrong values without noticing.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -104,17 +91,14 @@ internal static class CertificateChecks
             || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
         return
         [
-            // Check that the certificate is a CA and may sign certificates. Otherwise, etcd rejects the certificates that it signed
-            // (CheckSignatureFrom in Go's crypto/x509).
+            // Go: CheckSignatureFrom.
             !extensions.IsCa ? new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
                 : null,
-            // Check that the CA's extended key usage allows server and client authentication, because etcd requires both
-            // (checkChainForKeyUsage in Go's crypto/x509).
+            // Go: checkChainForKeyUsage.
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
-            // Check for unknown critical extensions, because etcd rejects a CA that has one (processExtensions and isValid in Go's
-            // crypto/x509).
+            // Go: processExtensions and isValid.
             UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
         ];
     }
@@ -131,20 +115,18 @@ internal static class CertificateChecks
         CertificateFinding?[] findings =
         [
             .. IssuerProblems(certificate.Extensions),
-            // Check that every certificate in the CA file can be parsed, because etcd parses all of them when it loads the file
-            // (tlsutil.NewCertPool).
+            // etcd parses every certificate in the CA file (tlsutil.NewCertPool).
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
-            // Reject a CA whose key is weak or uses an unsupported algorithm. etcd itself is less strict, and rejects only keys on
-            // unsupported elliptic curves (parsePublicKey in Go's crypto/x509).
+            // Stricter than etcd, which rejects only unsupported elliptic curves (parsePublicKey).
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
-            // The CA's private key must be readable and match the CA certificate. This rule is EtcdHa's own; etcd never reads that key.
+            // EtcdHa's own rule. etcd never reads the CA's key.
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new(EtcdError.CertificateKeyMismatch, "the private key does not match the certificate"),
-            // Check the validity period, because etcd rejects a CA that has expired or is not yet valid (isValid in Go's crypto/x509).
+            // Go: isValid.
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
@@ -152,10 +134,7 @@ internal static class CertificateChecks
         return [.. findings.OfType<CertificateFinding>()];
     }
 
-    /// <summary>
-    /// Returns a warning if newly issued leaf certificates would expire later than their CA. Such certificates stop working when the CA
-    /// expires. kubeadm does not refuse to issue them; at most, it prints a warning.
-    /// </summary>
+    /// <summary>Warns if new leaf certificates would outlive their CA. kubeadm issues them too, with at most a warning.</summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter
             ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, but certificates that it signs now are valid until "
@@ -171,10 +150,7 @@ internal static class CertificateChecks
     internal static string Time(DateTimeOffset time)
         => time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// Returns an error message if the CA's name constraints forbid a SAN that the given certificates need. Returns null if all SANs are
-    /// allowed.
-    /// </summary>
+    /// <summary>Returns a message if the CA's name constraints forbid a SAN of the profiles; otherwise null.</summary>
     public static string? NameConstraintViolation(string caPem, IEnumerable<CertificateProfile> profiles)
         => CertificateDocument.TryRead(caPem, out _) is { } ca
             ? Forbidden(ca, profiles.SelectMany(p => p.AlternativeNames)) : null;
@@ -190,7 +166,7 @@ internal static class CertificateChecks
     private static string? UnsupportedExtensionProblem(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
         : $"etcd does not support the critical extension {string.Join(", ", extensions.UnknownCritical)}";
 
-    // Reports a certificate in a CA file that etcd cannot parse. One such certificate makes etcd reject the entire CA file.
+    // One certificate that etcd cannot parse makes it reject the entire CA file.
     private static CertificateFinding? BundleEntryProblem(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
             : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "

@@ -10,8 +10,7 @@ internal sealed class CertificateDocument
 {
     private const int MaxCacheEntries = 64;
 
-    // A cache of parsed certificates, keyed by SHA-256 hash. Without the cache, the CA certificate would be parsed again for every leaf
-    // certificate that is issued or checked. Each parse takes 1 ms with OpenSSL 3.
+    // Keyed by SHA-256. Without the cache, the CA would be parsed again for every leaf, which takes 1 ms with OpenSSL 3.
     private static readonly ConcurrentDictionary<string, CertificateDocument?> Cache = new(StringComparer.Ordinal);
 
     private readonly byte[] _signedPart;
@@ -50,13 +49,13 @@ internal sealed class CertificateDocument
     /// <summary>The SHA-256 hash of the DER-encoded certificate, in lower-case hex.</summary>
     public string Sha256 { get; }
 
-    /// <summary>The certificate's subject name in DER encoding.</summary>
+    /// <summary>DER-encoded.</summary>
     public byte[] SubjectName { get; }
 
     public string Subject { get; }
     public string? CommonName { get; }
 
-    /// <summary>The certificate's issuer name in DER encoding.</summary>
+    /// <summary>DER-encoded.</summary>
     public byte[] IssuerName { get; }
 
     public string Issuer { get; }
@@ -64,21 +63,15 @@ internal sealed class CertificateDocument
     public DateTimeOffset NotBefore { get; }
     public DateTimeOffset NotAfter { get; }
 
-    /// <summary>The algorithm of the certificate's key; null if kubeadm does not generate keys with that algorithm.</summary>
+    /// <summary>Null if kubeadm does not generate keys with this algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; }
 
     public string KeyAlgorithmName { get; }
 
-    /// <summary>
-    /// The elliptic curve of the certificate's key, if Go does not support that curve; otherwise null. Go programs such as etcd cannot
-    /// parse a certificate with an unsupported curve.
-    /// </summary>
+    /// <summary>The key's elliptic curve if Go does not support it; otherwise null. etcd cannot parse such a certificate.</summary>
     public string? UnknownCurve { get; }
 
-    /// <summary>
-    /// Whether the certificate has a key type that kubeadm and etcd cannot use. They can use only RSA keys, and ECDSA keys on a curve that
-    /// Go supports.
-    /// </summary>
+    /// <summary>kubeadm and etcd can use only RSA keys, and ECDSA keys on a curve that Go supports.</summary>
     public bool HasUnsupportedKey => _publicKeyInfo is null;
 
     /// <summary>Whether the certificate has an RSA key that is shorter than 2048 bits.</summary>
@@ -97,12 +90,11 @@ internal sealed class CertificateDocument
         return all.Count == 0 ? null : all[0];
     }
 
-    // Describes what a PEM text contains instead of a certificate, for use at the end of an error message. The result names the type of the
-    // first PEM block, as in " (found PRIVATE KEY)". The result is empty if the text has no PEM block.
+    // Names the first PEM block for an error message, as in " (found PRIVATE KEY)". Empty if there is none.
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
-    /// <summary>Parses all certificates in PEM text. The returned list contains null in place of each damaged certificate.</summary>
+    /// <summary>The list has null in place of each damaged certificate.</summary>
     public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(Read)];
 
     private static CertificateDocument? Read(byte[] der)
@@ -119,8 +111,7 @@ internal sealed class CertificateDocument
     {
         try
         {
-            // Reject PKCS#12 and PKCS#7 containers, which X509Certificate2 would accept as certificates. In a real certificate, the first
-            // ASN.1 element is a sequence. In these containers, it is not.
+            // Reject PKCS#12 and PKCS#7 containers, which X509Certificate2 would accept. Their first ASN.1 element is not a sequence.
             if (!new AsnReader(der, AsnEncodingRules.DER).ReadSequence().PeekTag().HasSameClassAndValue(Asn1Tag.Sequence))
             {
                 return null;
@@ -137,10 +128,7 @@ internal sealed class CertificateDocument
 
     public bool BelongsTo(ReadOnlySpan<byte> publicKeyInfo) => _publicKeyInfo is not null && publicKeyInfo.SequenceEqual(_publicKeyInfo);
 
-    /// <summary>
-    /// Returns the reason why the CA is not this certificate's signer, or null if it is. Checks the issuer name and the signature, but not
-    /// the validity period.
-    /// </summary>
+    /// <summary>Returns null if the CA is the signer. Checks the issuer name and the signature, but not the validity period.</summary>
     public string? WhyNotSignedBy(CertificateDocument ca) => _signatureChecks.GetOrAdd(ca.Sha256, _ => CheckSignature(ca));
 
     private string? CheckSignature(CertificateDocument ca)
@@ -195,7 +183,7 @@ internal sealed class CertificateDocument
         }
         catch (CryptographicException)
         {
-            // The certificate's public key cannot be loaded, because the operating system does not support the key's elliptic curve.
+            // The operating system does not support the key's elliptic curve.
             return null;
         }
     }

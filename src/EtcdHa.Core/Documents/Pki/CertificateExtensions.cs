@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Documents.Pki;
 internal static class CertificateExtensions
 {
     /// <summary>
-    /// Writes the X.509 key usage extension. Every certificate gets digitalSignature and keyEncipherment, even a certificate with an ECDSA
-    /// key, as in kubeadm. A CA certificate also gets keyCertSign, but not cRLSign.
+    /// As in kubeadm, every certificate gets digitalSignature and keyEncipherment, even with an ECDSA key. A CA also gets keyCertSign, but
+    /// not cRLSign.
     /// </summary>
     public static void WriteKeyUsage(AsnWriter writer, bool isCa)
     {
@@ -19,9 +19,6 @@ internal static class CertificateExtensions
         Write(writer, Oids.KeyUsage, critical: true, value);
     }
 
-    /// <summary>
-    /// Writes the X.509 extended key usage extension. Writes nothing if the certificate is for neither server nor client authentication.
-    /// </summary>
     public static void WriteExtendedKeyUsage(AsnWriter writer, CertificateProfile profile)
     {
         if (profile.ServerAuth || profile.ClientAuth)
@@ -60,9 +57,6 @@ internal static class CertificateExtensions
     public static void WriteAuthorityKeyIdentifier(AsnWriter writer, byte[] identifier)
         => WriteSequence(writer, Oids.AuthorityKeyIdentifier, critical: false, value => value.WriteOctetString(identifier, ContextTag(0)));
 
-    /// <summary>
-    /// Writes the X.509 subject alternative name (SAN) extension. Writes nothing if the certificate has no DNS names and no IP addresses.
-    /// </summary>
     public static void WriteSubjectAlternativeName(AsnWriter writer, CertificateProfile profile)
     {
         if (profile.DnsNames.Count + profile.IPAddresses.Count > 0)

@@ -4,17 +4,13 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Creates certificates that are identical to kubeadm's except for the random parts: key, serial number and signature. kubeadm versions
-/// differ in how they set NotBefore, and this class imitates the version that the caller selects. NotAfter is the time of issue plus the
-/// validity period. NotBefore and NotAfter are truncated to whole seconds. Keys and serial numbers come from the operating system's
-/// cryptographic random source.
+/// Creates certificates that are identical to those of the selected kubeadm version, except for the key, serial number and signature. Times
+/// are truncated to whole seconds. Keys and serial numbers come from the operating system's cryptographic random source.
 /// </summary>
 internal static class CertificateFactory
 {
-    /// <summary>Creates a CA certificate and its private key.</summary>
     /// <param name="validity">The time from <paramref name="now"/> until the CA expires. kubeadm's default is 87600 h.</param>
-    /// <param name="rules">The certificate rules of the kubeadm version to imitate, or null for those of the newest kubeadm
-    /// version.</param>
+    /// <param name="rules">Null selects the newest kubeadm version.</param>
     /// <param name="newKey">Supplies the CA's key. If null, a new key is generated.</param>
     public static PemWithKey CreateCa(
         EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null,
@@ -39,7 +35,7 @@ internal static class CertificateFactory
     /// <summary>Creates a leaf certificate with a new key. As in kubeadm, the certificate may expire later than the CA.</summary>
     /// <param name="algorithm">The algorithm of the new key. The signature algorithm depends on the CA's key.</param>
     /// <param name="validity">The time from <paramref name="now"/> until the certificate expires. kubeadm's default is 8760 h.</param>
-    /// <param name="rules">The rules of the kubeadm version, or null for the newest version.</param>
+    /// <param name="rules">Null selects the newest kubeadm version.</param>
     public static PemWithKey CreateLeaf(
         CertificateProfile profile,
         IssuingCa ca,
@@ -82,8 +78,7 @@ internal static class CertificateFactory
     private static PemWithKey Issue(CertificateWriter content, PrivateKey key, PrivateKey signer)
         => new(content.Profile, Pem.Write(Pem.Certificate, content.Write(signer)), key.ExportPem());
 
-    // Returns a random serial number that is uniformly distributed in [1, 2^63 - 1), as in kubeadm. A value outside that range is drawn
-    // again, which happens with probability 2^-62.
+    // Uniformly distributed in [1, 2^63 - 1), as in kubeadm. The loop repeats with probability 2^-62.
     private static long NewSerialNumber()
     {
         Span<byte> bytes = stackalloc byte[8];

@@ -1,9 +1,6 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>
-/// The public key that was derived from a private key file, or the reason why that file cannot be read. An instance holds no secret, so the
-/// private key can be discarded right after it is read.
-/// </summary>
+/// <summary>The public key of a private key file, or the reason why the file cannot be read. An instance holds no secret.</summary>
 internal sealed class CertificateKey
 {
     private CertificateKey(byte[]? publicKeyInfo, string? problem)
@@ -13,8 +10,7 @@ internal sealed class CertificateKey
     }
 
     /// <summary>
-    /// A placeholder for a private key that was not read. When <see cref="CertificateChecks.CheckLeaf"/> receives this placeholder, it
-    /// skips checking that the key matches the certificate.
+    /// A key that was not read. <see cref="CertificateChecks.CheckLeaf"/> does not check that it matches the certificate.
     /// </summary>
     public static CertificateKey NotInspected { get; } = new(null, null);
 
@@ -24,10 +20,7 @@ internal sealed class CertificateKey
     /// <summary>The reason why the key cannot be read, or null if the key is readable.</summary>
     public string? Problem { get; }
 
-    /// <summary>
-    /// Reads a private key from the first PEM block of a key file. The key must be an unencrypted RSA or ECDSA key in PKCS#1, SEC1 or
-    /// PKCS#8 format.
-    /// </summary>
+    /// <summary>Reads the first private key in a PEM file: unencrypted RSA or ECDSA in PKCS#1, SEC1 or PKCS#8.</summary>
     public static CertificateKey FromPem(ReadOnlySpan<byte> keyPem)
     {
         using PrivateKey? key = PrivateKey.TryRead(keyPem, out string? problem);

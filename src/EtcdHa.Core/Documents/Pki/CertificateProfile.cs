@@ -14,10 +14,7 @@ internal sealed record CertificateProfile(
     bool ServerAuth,
     bool ClientAuth)
 {
-    /// <summary>
-    /// The organization (O) in the certificate's subject, where it precedes the common name. Only client certificates for Kubernetes
-    /// versions before 1.29 have an organization. The value is null for all other certificates.
-    /// </summary>
+    /// <summary>The subject's organization (O). Null except for client certificates before Kubernetes 1.29.</summary>
     public string? Organization { get; init; }
 
     /// <summary>The DER-encoded subject to use instead of the organization and the common name; null for kubeadm's subject.</summary>
@@ -32,29 +29,22 @@ internal sealed record CertificateProfile(
     /// <summary>The SANs without which a connection would fail, and those that the topology lists.</summary>
     public IEnumerable<AlternativeName> RequiredNames => AlternativeNames.Where(name => !OptionalNames.Contains(name.Value));
 
-    /// <summary>The DNS SANs followed by the IP SANs.</summary>
     public IReadOnlyList<AlternativeName> AlternativeNames =>
     [
         .. DnsNames.Select(name => new AlternativeName(AlternativeName.Dns, name)),
         .. IPAddresses.Select(address => new AlternativeName(AlternativeName.IP, address.ToString())),
     ];
 
-    /// <summary>
-    /// The names of the certificate's extended key usages. If the certificate has both <c>serverAuth</c> and <c>clientAuth</c>, they are
-    /// listed in that order.
-    /// </summary>
     public IReadOnlyList<string> ExtendedKeyUsages
         => [.. ServerAuth ? ["serverAuth"] : Array.Empty<string>(), .. ClientAuth ? ["clientAuth"] : Array.Empty<string>()];
 
-    /// <summary>The path of the certificate file, relative to the certificates directory, such as <c>etcd/server.crt</c>.</summary>
+    /// <summary>Relative to the certificates directory, such as <c>etcd/server.crt</c>.</summary>
     public string CertificateFile => Name + ".crt";
 
-    /// <summary>The path of the private key file, relative to the certificates directory, such as <c>etcd/server.key</c>.</summary>
+    /// <summary>Relative to the certificates directory, such as <c>etcd/server.key</c>.</summary>
     public string KeyFile => Name + ".key";
 
-    /// <summary>
-    /// The certificate request file, such as <c>etcd/server.csr</c>. It stays on the workstation and is not copied to a host.
-    /// </summary>
+    /// <summary>This file stays on the workstation.</summary>
     public string RequestFile => Name + ".csr";
 
     /// <summary>

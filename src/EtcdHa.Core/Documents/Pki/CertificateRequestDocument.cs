@@ -17,7 +17,7 @@ internal sealed class CertificateRequestDocument
         Extensions = ExtensionValues.Of(request.CertificateExtensions);
     }
 
-    /// <summary>The subject name in the certificate request, in DER encoding.</summary>
+    /// <summary>DER-encoded.</summary>
     public byte[] SubjectName { get; }
 
     public string Subject { get; }
@@ -34,8 +34,8 @@ internal sealed class CertificateRequestDocument
 
         try
         {
-            // LoadSigningRequest parses the certificate request and also verifies its signature. The HashAlgorithmName.SHA256 argument has
-            // no effect here, because .NET uses that argument only when it issues a certificate from the request.
+            // LoadSigningRequest also verifies the signature. .NET uses the hash argument only to issue a certificate, so it has no effect
+            // here.
             CertificateRequest request = CertificateRequest.LoadSigningRequest(
                 der, HashAlgorithmName.SHA256, CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions, RSASignaturePadding.Pkcs1);
             problem = null;

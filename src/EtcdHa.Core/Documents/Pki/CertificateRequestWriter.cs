@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 internal static class CertificateRequestWriter
 {
-    /// <summary>Returns a certificate signing request in DER format, signed with the given key.</summary>
+    /// <summary>Returns the signed request in DER encoding.</summary>
     public static byte[] Write(CertificateProfile profile, PrivateKey key)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);

@@ -1,21 +1,16 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>Reports the details and problems of a certificate, regardless of where the certificate was read from.</summary>
-/// <param name="now">The current time, against which validity is checked.</param>
 /// <param name="soon">How long before its expiration a certificate is reported as expiring.</param>
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 {
     /// <summary>
-    /// EtcdHa warns about a certificate if the certificate expires within this period. kubeadm's leaf certificates are valid for a year,
-    /// and a month's notice is enough to renew them in a maintenance window.
+    /// kubeadm's leaf certificates are valid for a year, and a month's notice is enough to renew them in a maintenance window.
     /// </summary>
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
-    /// <summary>Checks one certificate, and returns its details and problems.</summary>
-    /// <param name="place">A status object in which only the certificate's location is set. This method returns a copy with the other
-    /// fields filled in.</param>
-    /// <param name="pem">The certificate in PEM format, as read from a file or presented by a server. Intermediate CA certificates may
-    /// follow it.</param>
+    /// <param name="place">A status with only the certificate's location set. The result is a completed copy.</param>
+    /// <param name="pem">The certificate, from a file or a server. Intermediate CAs may follow it.</param>
     /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
     /// <param name="profile">Specifies the SANs that the certificate must have; null to skip the SAN check.</param>
     public EtcdCertificateStatus Of(EtcdCertificateStatus place, string pem, string? caPem, CertificateProfile? profile)

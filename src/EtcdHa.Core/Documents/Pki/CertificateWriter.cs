@@ -3,25 +3,21 @@ using System.Formats.Asn1;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Writes a certificate in DER encoding. Except for random values such as the key, the bytes are identical to a certificate that kubeadm
-/// creates with Go's crypto/x509. This class does not use .NET's CertificateRequest, because that class encodes some fields differently;
-/// for example, it writes names as UTF8String.
+/// Writes a certificate in DER, byte for byte as Go's crypto/x509 does for kubeadm. .NET's CertificateRequest encodes some fields
+/// differently; for example, it writes names as UTF8String.
 /// </summary>
 internal sealed class CertificateWriter
 {
     public required CertificateProfile Profile { get; init; }
     public required bool IsCa { get; init; }
 
-    /// <summary>
-    /// The certificate's serial number, which is normally positive. A CA certificate for a Kubernetes version before 1.28 gets the serial
-    /// number 0, as it does from kubeadm in those versions.
-    /// </summary>
+    /// <summary>Positive, except that kubeadm before 1.28 gives a CA the serial number 0.</summary>
     public required long SerialNumber { get; init; }
 
     public required DateTimeOffset NotBefore { get; init; }
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>The public key that the certificate certifies, encoded as a SubjectPublicKeyInfo structure.</summary>
+    /// <summary>A DER-encoded SubjectPublicKeyInfo.</summary>
     public required byte[] PublicKeyInfo { get; init; }
 
     public required bool HasBasicConstraints { get; init; }
@@ -29,13 +25,10 @@ internal sealed class CertificateWriter
     /// <summary>The DER-encoded issuer name, or null for a self-signed certificate.</summary>
     public byte[]? Issuer { get; init; }
 
-    /// <summary>The subject key identifier to write into a CA certificate, or null to omit the extension.</summary>
+    /// <summary>Null omits the extension.</summary>
     public byte[]? SubjectKeyIdentifier { get; init; }
 
-    /// <summary>
-    /// The authority key identifier to write into a leaf certificate. It equals the subject key identifier of the signing CA, and is null
-    /// if that CA has none.
-    /// </summary>
+    /// <summary>The subject key identifier of the signing CA; null if that CA has none.</summary>
     public byte[]? AuthorityKeyIdentifier { get; init; }
 
     /// <summary>Signs the certificate and returns it in DER encoding.</summary>
@@ -73,8 +66,7 @@ internal sealed class CertificateWriter
         return writer.Encode();
     }
 
-    // Writes the certificate's extensions in the same order as Go's crypto/x509: key usage, extended key usage, basic constraints, key
-    // identifiers, SANs.
+    // The order is that of Go's crypto/x509.
     private void WriteExtensions(AsnWriter writer, byte[] subject)
     {
         CertificateExtensions.WriteKeyUsage(writer, IsCa);
@@ -89,8 +81,7 @@ internal sealed class CertificateWriter
             CertificateExtensions.WriteSubjectKeyIdentifier(writer, SubjectKeyIdentifier);
         }
 
-        // Omit the authority key identifier if the certificate's subject equals its issuer, as Go's crypto/x509 does. This happens, for
-        // example, if a member has the same name as the CA: etcd-ca.
+        // Go omits the authority key identifier if the subject equals the issuer, as it does for a member named etcd-ca.
         if (AuthorityKeyIdentifier is not null && Issuer is not null && !subject.AsSpan().SequenceEqual(Issuer))
         {
             CertificateExtensions.WriteAuthorityKeyIdentifier(writer, AuthorityKeyIdentifier);
@@ -99,7 +90,7 @@ internal sealed class CertificateWriter
         CertificateExtensions.WriteSubjectAlternativeName(writer, Profile);
     }
 
-    // Writes a certificate's validity time. RFC 5280, 4.1.2.5 requires UTCTime through the year 2049, and GeneralizedTime afterwards.
+    // RFC 5280, 4.1.2.5 requires UTCTime through the year 2049, and GeneralizedTime afterwards.
     private static void WriteTime(AsnWriter writer, DateTimeOffset time)
     {
         DateTimeOffset utc = time.ToUniversalTime();

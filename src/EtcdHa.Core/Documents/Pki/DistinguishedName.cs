@@ -3,12 +3,10 @@ using System.Formats.Asn1;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Encodes a certificate's subject name in the same way as kubeadm's Go code: each value is an ASN.1 PrintableString, and the organization
-/// comes before the common name.
+/// Encodes a subject name in DER as kubeadm does: each value is a PrintableString, and the organization precedes the common name.
 /// </summary>
 internal static class DistinguishedName
 {
-    /// <summary>Returns the DER-encoded subject name for the certificate that <paramref name="profile"/> describes.</summary>
     public static byte[] Of(CertificateProfile profile)
     {
         if (profile.Subject is { } subject)

@@ -27,16 +27,13 @@ internal sealed record ExtensionValues
     /// <summary>The names that a CA may sign for, or null if there is no restriction.</summary>
     public NameConstraints? NameConstraints { get; private init; }
 
-    /// <summary>
-    /// The certificate's critical X.509 extensions that Go does not support. If this list is not empty, etcd rejects the certificate.
-    /// </summary>
+    /// <summary>The critical extensions that Go does not support. etcd rejects a certificate that has one.</summary>
     public IReadOnlyList<string> UnknownCritical { get; private init; } = [];
 
     public byte[]? SubjectKeyIdentifier { get; private init; }
 
     public IReadOnlyList<AlternativeName> AlternativeNames { get; private init; } = [];
 
-    /// <summary>Parses the X.509 extensions of a certificate or a certificate request.</summary>
     /// <exception cref="CryptographicException">An extension is malformed.</exception>
     /// <exception cref="AsnContentException">An extension contains invalid ASN.1 data.</exception>
     public static ExtensionValues Of(IEnumerable<X509Extension> extensions)

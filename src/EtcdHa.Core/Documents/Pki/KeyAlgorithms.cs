@@ -13,13 +13,10 @@ internal static class KeyAlgorithms
     public const string NistP384 = "1.3.132.0.34";
     public const string EcPublicKey = "1.2.840.10045.2.1";
 
-    // The object identifiers of the elliptic curves that Go supports: P-224, P-256, P-384 and P-521 (crypto/x509 namedCurveFromOID).
+    // P-224, P-256, P-384 and P-521 (namedCurveFromOID in Go's crypto/x509).
     private static readonly string[] CurvesOfGo = ["1.3.132.0.33", NistP256, NistP384, "1.3.132.0.35"];
 
-    /// <summary>
-    /// Returns the algorithm of a key, both as an enum value and as a display name. The enum value is null if kubeadm does not generate
-    /// keys of this type.
-    /// </summary>
+    /// <summary>The algorithm is null if kubeadm does not generate keys of this type. The name is always set.</summary>
     public static (EtcdKeyAlgorithm? Algorithm, string Name) Of(AsymmetricAlgorithm key)
     {
         EtcdKeyAlgorithm? algorithm = key switch
@@ -65,7 +62,7 @@ internal static class KeyAlgorithms
             return null;
         }
 
-        // On Windows, an elliptic curve can have a name but no object identifier (OID). In that case, look up the OID by the name.
+        // On Windows, a curve can have a name but no OID.
         return curve.Oid.Value ?? curve.Oid.FriendlyName switch
         {
             "nistP256" or "ECDSA_P256" => NistP256,

@@ -22,8 +22,7 @@ internal sealed record KubeadmCertificateRules
     public static KubeadmCertificateRules Newest { get; } = Of(KubernetesVersion.Parse(KubernetesReleases.NewestVersion));
 
     /// <summary>
-    /// The organization (O) that kubeadm puts in the subject of etcd client certificates. It is <c>system:masters</c> up to Kubernetes
-    /// 1.28, and null in later versions (kubernetes/kubernetes#119859, #120521).
+    /// The organization (O) of client certificates: <c>system:masters</c> up to 1.28, then null (kubernetes/kubernetes#119859, #120521).
     /// </summary>
     public required string? ClientOrganization { get; init; }
 
@@ -31,29 +30,24 @@ internal sealed record KubeadmCertificateRules
     public required bool CaHasDnsSan { get; init; }
 
     /// <summary>
-    /// Whether kubeadm gives the CA certificate a random serial number instead of 0. True since Kubernetes 1.28, and backported to 1.25.12,
-    /// 1.26.7 and 1.27.4 (kubernetes/kubernetes#117791, #118972, #118970, #118969).
+    /// If false, the serial number is 0. True since 1.28, 1.25.12, 1.26.7 and 1.27.4 (kubernetes/kubernetes#117791, #118972, #118970,
+    /// #118969).
     /// </summary>
     public required bool CaSerialIsRandom { get; init; }
 
     /// <summary>
-    /// How far kubeadm backdates the CA certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.28. That change was
-    /// backported to 1.25.13, 1.26.8 and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). Versions without the change use
-    /// zero.
+    /// How far the CA's NotBefore is backdated: 5 minutes since 1.28, 1.25.13, 1.26.8 and 1.27.5, and zero before
+    /// (kubernetes/kubernetes#118922, #119115, #119114, #119113).
     /// </summary>
     public required TimeSpan CaBackdating { get; init; }
 
     /// <summary>
-    /// How far kubeadm backdates a leaf certificate's NotBefore time when it issues the certificate. The value is 5 minutes since
-    /// Kubernetes 1.31 (kubernetes/kubernetes#124652). The value is null for earlier versions, in which kubeadm copies NotBefore from the
-    /// CA certificate.
+    /// How far a leaf's NotBefore is backdated: 5 minutes since 1.31 (kubernetes/kubernetes#124652). Null for earlier versions, which copy
+    /// NotBefore from the CA.
     /// </summary>
     public required TimeSpan? LeafBackdating { get; init; }
 
-    /// <summary>
-    /// Whether kubeadm adds an empty basic constraints extension to leaf certificates. True since Kubernetes 1.21
-    /// (kubernetes/kubernetes#97266).
-    /// </summary>
+    /// <summary>Whether leaves have an empty basic constraints extension. True since 1.21 (kubernetes/kubernetes#97266).</summary>
     public required bool LeafHasBasicConstraints { get; init; }
 
     /// <summary>
@@ -63,14 +57,12 @@ internal sealed record KubeadmCertificateRules
     public required bool SansAreCanonical { get; init; }
 
     /// <summary>
-    /// The hash algorithm that kubeadm uses for the CA's subject key identifier. Null before Kubernetes 1.19 (Go 1.15), because the CA had
-    /// no such identifier. The algorithm is SHA-1 up to Kubernetes 1.34, and SHA-256 since Kubernetes 1.35 (Go 1.25, golang/go#71746). Leaf
-    /// certificates refer to their CA by this identifier.
+    /// The hash of the CA's subject key identifier: none before 1.19 (Go 1.15), SHA-1 up to 1.34, and SHA-256 since 1.35 (Go 1.25,
+    /// golang/go#71746).
     /// </summary>
     public required SubjectKeyIdentifierHash? SubjectKeyIdentifier { get; init; }
 
-    /// <summary>Returns the rules by which kubeadm of the given version issues certificates.</summary>
-    /// <param name="version">Any Kubernetes version. The rules were not verified against versions before 1.13.</param>
+    /// <summary>The rules were not verified against versions before 1.13.</summary>
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
         ClientOrganization = version.IsSince(29) ? null : Masters,
@@ -85,12 +77,10 @@ internal sealed record KubeadmCertificateRules
             : null,
     };
 
-    /// <summary>Returns the rules by which kubeadm issues certificates in the topology's Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks whether kubeadm of the given Kubernetes version has a particular feature. "first" is the Kubernetes minor version that
-    // introduced the feature. "backports" lists the patch releases in which older minor versions received the feature.
+    // "first" is the minor version that introduced a change. "backports" are the patch releases of older versions that received it.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -4,62 +4,48 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Defines the names and the required contents of the five certificates that kubeadm creates for etcd. The definitions follow kubeadm's
-/// <c>phases/certs/certlist.go</c> and <c>util/pkiutil</c>. <see cref="KubeadmCertificateRules"/> describes the differences between kubeadm
-/// versions.
+/// The names and required contents of kubeadm's five etcd certificates (<c>phases/certs/certlist.go</c> and <c>util/pkiutil</c>). A name is
+/// a path in the certificates directory, without extension. <see cref="KubeadmCertificateRules"/> has the differences between kubeadm
+/// versions. The other types in this folder issue, parse and validate these certificates and their keys.
 /// </summary>
 internal static class KubeadmCertificates
 {
     public const string CaName = "etcd/ca";
 
-    /// <summary>The path of the CA certificate, relative to the certificates directory.</summary>
     public const string CaCertificateFile = CaName + ".crt";
 
-    /// <summary>The path of the CA's private key, relative to the certificates directory.</summary>
     public const string CaKeyFile = CaName + ".key";
 
-    /// <summary>The file name, without extension, of the server certificate that etcd presents to clients.</summary>
     public const string ServerName = "etcd/server";
 
-    /// <summary>The file name, without extension, of the peer certificate that members use to connect to each other.</summary>
     public const string PeerName = "etcd/peer";
 
-    /// <summary>The file name, without extension, of the client certificate for etcd health checks.</summary>
     public const string HealthcheckClientName = "etcd/healthcheck-client";
 
     /// <summary>The common name of the health check client's certificate. With authentication enabled, this is its etcd user.</summary>
     public const string HealthcheckClientUser = "kube-etcd-healthcheck-client";
 
-    /// <summary>The file name, without extension, of the client certificate that the API server uses to connect to etcd.</summary>
     public const string ApiServerClientName = "apiserver-etcd-client";
 
     /// <summary>
-    /// The file names, without extension, of the certificates that can be used as etcd client certificates. The healthcheck-client
-    /// certificate comes first in the list, and exists on every etcd host that kubeadm set up.
+    /// The certificates that can be used as client certificates. The first exists on every etcd host that kubeadm set up.
     /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 
     private const string CaCommonName = "etcd-ca";
 
-    /// <summary>
-    /// Returns the required contents of the etcd CA certificate. The common name is <c>etcd-ca</c>. kubeadm 1.22 and later also add
-    /// <c>etcd-ca</c> as a DNS SAN. The certificate has no extended key usage.
-    /// </summary>
     public static CertificateProfile CaOf(KubeadmCertificateRules rules)
     {
         string[] names = rules.CaHasDnsSan ? [CaCommonName] : [];
         return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 
-    /// <summary>
-    /// The file names, without extension, of a member's four leaf certificates, in the order in which kubeadm creates them.
-    /// </summary>
+    /// <summary>In the order in which kubeadm creates them.</summary>
     public static IReadOnlyList<string> LeafNames { get; } = [ServerName, PeerName, HealthcheckClientName, ApiServerClientName];
 
     /// <summary>
-    /// Returns the required contents of a member's four leaf certificates, in the order in which kubeadm creates them. The server and peer
-    /// certificates have these SANs: the member's name, <c>localhost</c>, the member's address, 127.0.0.1 and ::1. The extra SANs that are
-    /// configured for the member or for the whole topology come last.
+    /// Returns the profiles of a member's four leaf certificates, in kubeadm's order. The server and peer SANs are the member's name,
+    /// <c>localhost</c>, its address, 127.0.0.1, ::1, and then the configured SANs.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is neither an IP address nor a DNS name that kubeadm
     /// accepts, or the member's address is not an IP address. Also <c>KubernetesVersionInvalid</c>.</exception>
@@ -96,13 +82,10 @@ internal static class KubeadmCertificates
         ];
     }
 
-    /// <summary>Returns the required contents, such as the subject and the SANs, of one of a member's leaf certificates.</summary>
     public static CertificateProfile LeafOf(EtcdTopology topology, EtcdMember member, string name)
         => LeavesOf(topology, member).First(p => p.Name == name);
 
-    /// <summary>
-    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm HA etcd guide lists them.
-    /// </summary>
+    /// <summary>Returns the files in a host's certificates directory, in the order of the kubeadm guide.</summary>
     public static IReadOnlyList<string> FilesOf(bool includeCaKey)
         => [.. LeafNames.Append(CaName).Order(StringComparer.Ordinal)
             .SelectMany(name => new[] { name + ".crt", name + ".key" })

@@ -13,12 +13,11 @@ internal sealed class NameConstraints
     private readonly List<Subtree> _excluded = [];
 
     /// <summary>
-    /// Whether the CA has name constraints of a type that Go does not support, such as directory names. In that case, Go rejects the name
-    /// constraints extension if it is marked critical.
+    /// Whether there is a constraint type that Go does not support, such as directory names. Go then rejects the extension if it is
+    /// critical.
     /// </summary>
     public bool HasOtherKinds { get; }
 
-    /// <summary>Parses the DER-encoded name constraints extension of a CA certificate.</summary>
     /// <exception cref="AsnContentException">The extension is damaged.</exception>
     public NameConstraints(byte[] extension)
     {
@@ -44,12 +43,11 @@ internal sealed class NameConstraints
         }
     }
 
-    // Validates a DNS name constraint. Rejects the values for which Go reports "x509: failed to parse dnsName constraint".
+    // Rejects the values for which Go reports "x509: failed to parse dnsName constraint".
     private static string Domain(string text)
         => text.Length == 0 || text.TrimStart('.').Split('.').All(label => label.Length > 0 && label.All(c => c is > ' ' and <= '~'))
             ? text : throw new AsnContentException($"'{text}' is not a valid domain.");
 
-    /// <summary>Checks whether the CA's name constraints forbid a certificate that has this subject alternative name.</summary>
     public bool Forbids(AlternativeName name)
     {
         Subtree[] permitted = [.. _permitted.Where(s => s.Kind == name.Kind)];
@@ -67,8 +65,7 @@ internal sealed class NameConstraints
         private bool HoldsAddress(byte[] address) => Network.Length == 2 * address.Length
             && address.Select((part, i) => (part ^ Network[i]) & Network[address.Length + i]).All(differing => differing == 0);
 
-        // Checks whether a DNS name is within the domain of this name constraint. An empty domain matches every name. A domain with a
-        // leading dot matches only its subdomains.
+        // An empty domain matches every name. A domain with a leading dot matches only its subdomains.
         private bool HoldsName(string name) => Domain.Length == 0
             || name.Equals(Domain, StringComparison.OrdinalIgnoreCase)
             || name.EndsWith("." + Domain.TrimStart('.'), StringComparison.OrdinalIgnoreCase);

@@ -17,18 +17,14 @@ internal static class Oids
     public const string AnyExtendedKeyUsage = "2.5.29.37.0";
 
     /// <summary>
-    /// The OIDs of X.509 extensions that EtcdHa does not read, but that Go (and therefore etcd) accepts when they are marked critical.
-    /// These are the CRL distribution points extension and the four certificate policy extensions. The key identifier extensions are not
-    /// listed, because they must not be marked critical.
+    /// The extensions that EtcdHa does not read, but that Go accepts as critical: CRL distribution points and the four policy extensions.
+    /// The key identifiers are not listed, because they must not be critical.
     /// </summary>
     public static readonly IReadOnlySet<string> KnownToGo = new HashSet<string>(StringComparer.Ordinal)
     {
         "2.5.29.31", "2.5.29.32", "2.5.29.33", "2.5.29.36", "2.5.29.54",
     };
 
-    /// <summary>
-    /// The OID of the PKCS#9 attribute extensionRequest. In a certificate signing request, this attribute lists the X.509 extensions that
-    /// the certificate should have.
-    /// </summary>
+    /// <summary>The PKCS#9 attribute that lists the extensions of a certificate request.</summary>
     public const string ExtensionRequest = "1.2.840.113549.1.9.14";
 }

@@ -7,13 +7,9 @@ internal sealed class PemWithKey(CertificateProfile profile, string pem, byte[] 
 {
     public CertificateProfile Profile { get; } = profile;
 
-    /// <summary>The certificate or certificate signing request as one PEM block, with 64 characters per line and LF line endings.</summary>
     public string Pem { get; } = pem;
 
-    /// <summary>
-    /// The private key in PEM format, as ASCII bytes. The PEM block is an <c>RSA PRIVATE KEY</c> (PKCS#1) or an <c>EC PRIVATE KEY</c>
-    /// (SEC1).
-    /// </summary>
+    /// <summary>ASCII bytes of an <c>RSA PRIVATE KEY</c> (PKCS#1) or <c>EC PRIVATE KEY</c> (SEC1) block.</summary>
     public ReadOnlyMemory<byte> KeyPem => keyPem;
 
     public void Dispose() => CryptographicOperations.ZeroMemory(keyPem);

@@ -20,8 +20,7 @@ internal static class SignatureAlgorithms
     private const string Sha512Pss = Pss + " with SHA-512";
 
     /// <summary>
-    /// Reads the X.509 AlgorithmIdentifier of a signature, and returns the algorithm's object identifier (OID). For RSASSA-PSS, the name of
-    /// the hash algorithm is appended to the OID, provided that Go's crypto/x509 accepts the PSS parameters.
+    /// Returns the OID in an AlgorithmIdentifier. For RSASSA-PSS, the name of the hash is appended if Go accepts the parameters.
     /// </summary>
     /// <exception cref="AsnContentException">The AlgorithmIdentifier is damaged.</exception>
     public static string Read(AsnReader algorithm)
@@ -30,7 +29,7 @@ internal static class SignatureAlgorithms
         return identifier != Pss || !algorithm.HasData ? identifier : PssOf(algorithm.ReadSequence());
     }
 
-    /// <summary>Writes the X.509 AlgorithmIdentifier of the signature algorithm that EtcdHa uses with the given key.</summary>
+    /// <summary>Writes the AlgorithmIdentifier for this key's signatures.</summary>
     public static void Write(AsnWriter writer, AsymmetricAlgorithm key)
     {
         using (writer.PushSequence())
@@ -47,10 +46,7 @@ internal static class SignatureAlgorithms
         }
     }
 
-    /// <summary>
-    /// Signs data with an RSA or ECDSA key. The signature algorithm is the same one whose identifier <see cref="Write"/> writes for that
-    /// key.
-    /// </summary>
+    /// <summary>Uses the algorithm that <see cref="Write"/> names for the key.</summary>
     public static byte[] Sign(AsymmetricAlgorithm key, ReadOnlySpan<byte> data)
     {
         if (key is RSA rsa)
@@ -72,10 +68,7 @@ internal static class SignatureAlgorithms
         return buffer[..written];
     }
 
-    /// <summary>
-    /// Verifies a signature. Returns null if the algorithm is unsupported, such as SHA-1. The supported algorithms are RSA and ECDSA with
-    /// SHA-256, SHA-384 or SHA-512.
-    /// </summary>
+    /// <summary>Returns null if the algorithm is unsupported, such as SHA-1.</summary>
     public static bool? Verify(AsymmetricAlgorithm key, string algorithm, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         HashAlgorithmName? hash = algorithm switch
@@ -97,9 +90,8 @@ internal static class SignatureAlgorithms
         };
     }
 
-    // Identifies an RSASSA-PSS signature algorithm from its ASN.1 parameters. The parameters must meet the same three conditions as in Go
-    // (crypto/x509, getSignatureAlgorithmFromAI). The mask generation function must use the same hash algorithm as the message. The salt
-    // must be as long as the hash. The trailer field must have its default value.
+    // As in Go (getSignatureAlgorithmFromAI), the mask generation function must use the message's hash algorithm, the salt must be as long
+    // as the hash, and the trailer field must have its default value.
     private static string PssOf(AsnReader parameters)
     {
         (string? hash, string? mask, int salt) = (null, null, 20);

@@ -4,9 +4,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Normalizes a certificate's SANs in the same way as kubeadm. DNS names are sorted and deduplicated. IP addresses are deduplicated but not
-/// sorted. kubeadm versions before 1.19 did not normalize SANs. See <c>appendSANsToAltNames</c> and <c>RemoveDuplicateAltNames</c> in
-/// kubeadm's pkiutil package.
+/// Normalizes SANs as kubeadm 1.19 and later do: duplicates are removed, and only DNS names are sorted (<c>appendSANsToAltNames</c> and
+/// <c>RemoveDuplicateAltNames</c> in pkiutil).
 /// </summary>
 internal static class SubjectAlternativeNames
 {

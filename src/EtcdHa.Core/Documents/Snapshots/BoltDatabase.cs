@@ -11,16 +11,14 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The largest page size, in bytes, that EtcdHa accepts when it reads a bbolt database. bbolt may put four key-value pairs on one page,
-    // however large they are. etcd's recommended maximum request size is 10 MiB, so this limit allows for four pairs of that size.
+    // In bytes. bbolt may put four key-value pairs on a page, however large they are, and etcd recommends requests of at most 10 MiB.
     private const int MaxPageLength = 48 << 20;
 
-    // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
-    // because it holds no values, only keys of at most 32 KiB each.
+    // In bytes. A branch page holds no values, only keys of at most 32 KiB each.
     private const int MaxBranchLength = 1 << 20;
     private const int MaxTreeDepth = 32;
 
-    // The maximum number of buckets that this reader accepts. etcd uses only ten, so a database above this limit is not from etcd.
+    // etcd uses only ten buckets.
     private const int MaxBuckets = 100;
 
     private readonly Stream _stream;
@@ -30,7 +28,6 @@ internal sealed class BoltDatabase
     private long _usedCount;
     private byte[] _page;
 
-    /// <summary>Opens a bbolt database for reading.</summary>
     /// <param name="stream">A seekable stream in which the database starts at position 0.</param>
     /// <exception cref="SnapshotDamageException">The stream is not a bbolt database, or is truncated.</exception>
     public BoltDatabase(Stream stream, CancellationToken cancellationToken)
@@ -49,23 +46,18 @@ internal sealed class BoltDatabase
         Claim(_used, 0, 2);
     }
 
-    /// <summary>
-    /// A callback that receives one key-value pair of a bbolt bucket. The key and the value are valid only until the callback returns.
-    /// </summary>
+    /// <summary>The key and the value are valid only until the callback returns.</summary>
     public delegate void EntryAction(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>
-    /// The size of the bbolt database in bytes: its page count times its page size. The file that contains the database may be longer.
-    /// </summary>
+    /// <summary>In bytes. The file that contains the database may be longer.</summary>
     public long Length => (long)_meta.PageCount * _meta.PageSize;
 
     /// <summary>
-    /// The total size in bytes of the database pages that have been read so far. After all buckets have been read, this equals the size of
-    /// the database without its free pages.
+    /// The bytes of the pages read so far. After all buckets are read, this is the size of the database without its free pages.
     /// </summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
-    /// <summary>Returns the buckets of the bbolt database, in the order in which they are stored.</summary>
+    /// <summary>Returns the buckets in the order in which they are stored.</summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public IReadOnlyList<Bucket> Buckets()
     {
@@ -82,7 +74,7 @@ internal sealed class BoltDatabase
         return buckets;
     }
 
-    /// <summary>Reads the key-value pairs of one bucket in etcd's bbolt database, in key order.</summary>
+    /// <summary>Reads a bucket's key-value pairs in key order.</summary>
     /// <param name="onlyEnd">Whether to read only the entries on the bucket's last page.</param>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
@@ -113,8 +105,8 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>
-    /// Checks that every unused database page is on bbolt's list of free pages. A page is unused if it belongs to no bucket, so read all
-    /// buckets before calling this method. The check is skipped if the database stores no list of free pages, which is normal for etcd.
+    /// Checks that every unused page is on the freelist. Read all buckets first. Does nothing if the database stores no freelist, which is
+    /// normal for etcd.
     /// </summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void CheckFreePages()
@@ -190,8 +182,8 @@ internal sealed class BoltDatabase
             throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
 
-        // Copy this branch page (an inner node of the B+ tree) out of the read buffer, because reading the child pages overwrites that
-        // buffer. Rent the memory for the copy from an array pool, because a database can have thousands of branch pages.
+        // Copy the branch page, because reading its children overwrites the buffer. Use a pool, because there can be thousands of branch
+        // pages.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
@@ -271,7 +263,6 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>
-    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that contains the ID of the bucket's root
-    /// page. An ID of 0 means that the bucket has a single page, which is stored directly after the header.</param>
+    /// <param name="Value">Starts with a header that has the ID of the root page. If the ID is 0, the only page follows the header.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

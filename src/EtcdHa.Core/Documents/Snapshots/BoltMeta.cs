@@ -3,12 +3,11 @@ using System.Buffers.Binary;
 namespace EtcdHa.Core.Documents.Snapshots;
 
 /// <summary>
-/// The metadata of a bbolt database, which is the file format that etcd stores its data in. The first two pages of the file each hold a
-/// copy of the metadata. bbolt updates the copies alternately, so one copy stays valid if a write is interrupted.
+/// The metadata of a bbolt database, etcd's file format. The first two pages each hold a copy. bbolt updates them alternately, so one stays
+/// valid if a write is interrupted.
 /// </summary>
-/// <param name="Root">The number of the root page. The root page lists the database's buckets.</param>
-/// <param name="Freelist">The number of the page where the list of free pages starts. Null if the file has no such list, which is the case
-/// for files that etcd writes.</param>
+/// <param name="Root">The page that lists the buckets.</param>
+/// <param name="Freelist">The first page of the freelist. Null if there is none, as in the files that etcd writes.</param>
 /// <param name="PageCount">The number of pages, including the two meta pages.</param>
 internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong PageCount, ulong Transaction)
 {
@@ -19,8 +18,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
 
-    /// <summary>Reads both meta pages of a bbolt database, the file format in which etcd stores its data.</summary>
-    /// <returns>The newest valid meta page, or null if neither meta page is valid.</returns>
+    /// <summary>Returns the newest valid meta page, or null if neither is valid.</summary>
     public static BoltMeta? Find(Stream stream)
     {
         BoltMeta? found = ReadAt(stream, 0);
@@ -35,9 +33,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
         return found;
     }
 
-    /// <summary>
-    /// Reads a bbolt meta page at the given byte position in an etcd database. Returns null if no valid meta page is there.
-    /// </summary>
+    /// <summary>Returns null if no valid meta page is at this byte position.</summary>
     public static BoltMeta? ReadAt(Stream stream, long position)
     {
         Span<byte> bytes = stackalloc byte[HeaderLength + SummedLength + sizeof(ulong)];
@@ -62,7 +58,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
             BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]));
     }
 
-    /// <summary>Writes a new transaction ID into a valid meta page of a bbolt database, and updates the page's checksum.</summary>
+    /// <summary>Writes a new transaction ID into a valid meta page, and updates the page's checksum.</summary>
     public static void Renumber(Span<byte> page, ulong transaction)
     {
         Span<byte> meta = page[HeaderLength..];

@@ -16,7 +16,6 @@ internal ref struct BoltPage
     private int _next;
     private long _end;
 
-    /// <summary>Creates a reader for one page of a bbolt database.</summary>
     /// <param name="from">The inclusive lower bound for the page's keys.</param>
     /// <param name="to">The exclusive upper bound for the page's keys, or empty for no bound.</param>
     public BoltPage(ulong id, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
@@ -41,21 +40,18 @@ internal ref struct BoltPage
     public readonly Kinds Kind => (Kinds)BinaryPrimitives.ReadUInt16LittleEndian(Bytes[8..]);
     public readonly int Count => BinaryPrimitives.ReadUInt16LittleEndian(Bytes[10..]);
 
-    /// <summary>
-    /// The key of the current element of the bbolt page. In a branch page, this is the first key in the child page's subtree.
-    /// </summary>
+    /// <summary>The current element's key. In a branch page, this is the first key in the child's subtree.</summary>
     public ReadOnlySpan<byte> Key { get; private set; }
 
-    /// <summary>The value of the current element of the bbolt page. Set only for leaf pages.</summary>
+    /// <summary>Set only for leaf pages.</summary>
     public ReadOnlySpan<byte> Value { get; private set; }
 
-    /// <summary>The ID of the bbolt page that the current element points to. Set only for branch pages.</summary>
+    /// <summary>The page that the current element points to. Set only for branch pages.</summary>
     public ulong Child { get; private set; }
 
-    /// <summary>Whether the current element of a bbolt leaf page is a nested bucket instead of a plain value.</summary>
+    /// <summary>Whether the current element of a leaf page is a nested bucket.</summary>
     public bool IsBucket { get; private set; }
 
-    /// <summary>Advances to the next element of the bbolt page.</summary>
     /// <exception cref="SnapshotDamageException">The element is out of bounds or out of order.</exception>
     public bool Next()
     {
@@ -97,8 +93,7 @@ internal ref struct BoltPage
         };
     }
 
-    // Returns a range of bytes from the bbolt page. Throws if the range extends past the end of the page, or overlaps the range from the
-    // previous call. Without the overlap check, a corrupt page could make the reader process the same bytes repeatedly.
+    // The range must not overlap the previous one. Otherwise, a corrupt page could make the reader process the same bytes repeatedly.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)

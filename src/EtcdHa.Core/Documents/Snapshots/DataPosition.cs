@@ -5,10 +5,7 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <param name="Term">The term of the last applied Raft log entry. etcd 3.4 does not store it.</param>
 internal sealed record DataPosition(long Revision, ulong? Index, ulong? Term)
 {
-    /// <summary>
-    /// Returns the etcd revision, Raft index and Raft term of a snapshot. The revision is normally that of the snapshot's newest entry. If
-    /// a compaction removed the newest entries, the compaction revision is higher, and is returned instead.
-    /// </summary>
+    /// <summary>The revision is that of the newest entry, or the compaction revision if a compaction removed the newest entries.</summary>
     public static DataPosition Of(EtcdSnapshot snapshot)
         => new(Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0), snapshot.ConsistentIndex, snapshot.Term);
 }

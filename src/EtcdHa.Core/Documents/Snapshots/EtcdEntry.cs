@@ -12,14 +12,12 @@ internal readonly ref struct EtcdEntry
     private const int WireVarint = 0;
     private const int WireBytes = 2;
 
-    /// <summary>Parses one entry of the <c>key</c> bucket in etcd's database.</summary>
     /// <exception cref="SnapshotDamageException">The entry's revision or content is malformed.</exception>
     public EtcdEntry(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record)
     {
         (Revision, IsDeletion) = ReadRevision(revision);
 
-        // Parse the protobuf message that holds the etcd key and its value. The message may be empty, because a restore with
-        // --bump-revision writes an empty message just to raise the etcd revision.
+        // The protobuf message may be empty: a restore with --bump-revision writes one to raise the revision.
         while (!record.IsEmpty)
         {
             ulong tag = Varint(ref record);
@@ -45,13 +43,10 @@ internal readonly ref struct EtcdEntry
 
     public ReadOnlySpan<byte> Value { get; }
 
-    /// <summary>Whether this database entry records that an etcd key was deleted (a tombstone).</summary>
+    /// <summary>Whether the entry is a tombstone.</summary>
     public bool IsDeletion { get; }
 
-    /// <summary>
-    /// Parses an etcd revision as it is stored in the database. The bytes hold the main revision number, an underscore and the sub-revision
-    /// number. A final <c>t</c> marks the deletion of a key.
-    /// </summary>
+    /// <summary>A stored revision is the main revision, an underscore and the sub-revision. A final <c>t</c> marks a deletion.</summary>
     /// <exception cref="SnapshotDamageException">The bytes are not a valid revision.</exception>
     public static (long Main, bool IsDeletion) ReadRevision(ReadOnlySpan<byte> bytes)
         => bytes.Length is RevisionLength or RevisionLength + 1 && bytes[8] == '_'

@@ -5,13 +5,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>
-/// Analyzes the etcd keys in a snapshot at a given revision. Counts the keys, and finds the newest stored version of each key.
-/// </summary>
+/// <summary>Counts the keys in a snapshot at a given revision, and finds the newest version of each.</summary>
 internal sealed class KeyHistory
 {
-    // The maximum number of slots in the hash table that tracks a snapshot's etcd keys. It limits the table to 24 MB. If the keys do not
-    // fit into the table, the snapshot is read in several passes.
+    // Limits the hash table to 24 MB. If the keys do not fit, the snapshot is read in several passes.
     private const int MaxSlots = 1 << 21;
 
     private static readonly byte[] UidKey = Encoding.UTF8.GetBytes(ClusterUid.Key);
@@ -20,15 +17,12 @@ internal sealed class KeyHistory
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // Marks the outdated versions of the snapshot's etcd keys, with one bit per stored version. A version is outdated if its key was later
-    // deleted or overwritten.
+    // One bit per stored version, set if the key was later deleted or overwritten.
     private readonly BitArray _outdated;
 
-    // Whether the snapshot contains an etcd key whose name is empty. Restoring a snapshot with --bump-revision writes such a key. etcd
-    // indexes and compacts this key, but does not show it to clients.
+    // A restore with --bump-revision writes a key with an empty name. etcd indexes and compacts that key, but hides it from clients.
     private bool _hasEmptyKey;
 
-    /// <summary>Reads an etcd snapshot, and determines which keys exist at the given revision.</summary>
     /// <param name="snapshot">A seekable stream with the snapshot.</param>
     /// <param name="entries">An upper bound for the number of entries in the snapshot.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
@@ -37,8 +31,7 @@ internal sealed class KeyHistory
         (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
         _outdated = new BitArray(checked((int)entries));
 
-        // Size the hash table for the snapshot's etcd keys so that at least a quarter of its slots stay free. If the keys do not fit into
-        // the largest allowed table, split the keys into groups, and read the snapshot once for each group.
+        // Keep at least a quarter of the slots free. If the keys do not fit the largest table, read the snapshot once per group of keys.
         int slots = (int)Math.Min(MaxSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
@@ -52,19 +45,15 @@ internal sealed class KeyHistory
 
     private delegate void EntryAction(int number, ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record);
 
-    /// <summary>The number of etcd keys that exist in the snapshot at the revision that was passed to the constructor.</summary>
+    /// <summary>The number of keys that exist at the revision.</summary>
     public long Keys { get; private set; }
 
     /// <summary>The value of <see cref="ClusterUid.Key"/>; null if that key is missing or invalid.</summary>
     public string? Uid { get; private set; }
 
-    /// <summary>
-    /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
-    /// up to the etcd revision that was passed to the constructor.
-    /// </summary>
-    /// <param name="compactRevision">The compact revision of the member whose hash will be compared with the result; null if that member
-    /// has never compacted its data. The caller must supply this value, because the member may have compacted its data after the snapshot
-    /// was taken.</param>
+    /// <summary>Hashes the keys and values up to the revision, as etcd's HashKV does (mvcc/hash.go).</summary>
+    /// <param name="compactRevision">The compact revision of the member to compare with, which may have compacted since the snapshot was
+    /// taken. Null if it has never compacted.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -72,8 +61,7 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // Skip compacted key versions that are still in the database file, because etcd's HashKV call skips them and the two hashes
-            // must match. However, if every key has been deleted, HashKV includes the compacted versions, so this method includes them too.
+            // Like HashKV, skip compacted versions that are still in the file, unless every key has been deleted.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -101,9 +89,7 @@ internal sealed class KeyHistory
         return keys;
     }
 
-    // Finds the newest version of each etcd key in the snapshot, and stores the results in a hash table of two parallel arrays. The array
-    // "hashes" holds the hash of each key. The array "newest" holds the position of the key's newest version in the snapshot, or -1 if the
-    // key was deleted.
+    // Fills a hash table of two parallel arrays. "newest" holds the position of each key's newest version, or -1 if the key was deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

@@ -14,7 +14,6 @@ internal static class SnapshotArchive
     private const int HeadLength = 512;
     private const int BufferLength = 1 << 20;
 
-    /// <summary>Returns the file name extension of a compression, such as <c>.gz</c>; empty for none.</summary>
     public static string ExtensionOf(EtcdCompression compression) => compression switch
     {
         EtcdCompression.Gzip => ".gz",

@@ -9,14 +9,10 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // A tool that opens a saved snapshot for writing adds empty database transactions to the file, so the file no longer matches its
-    // checksum. For example, etcdutl hashkv adds one or two transactions. Checksum verification tolerates up to this many empty
-    // transactions.
+    // A tool that opens a snapshot for writing adds empty transactions; etcdutl hashkv adds one or two. Up to this many are tolerated.
     private const int MaxTransactions = 4;
 
-    /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
-    /// <returns>The SHA-256 of the whole file in lower-case hex, and a finding if the checksum is missing or wrong (otherwise
-    /// null).</returns>
+    /// <returns>The SHA-256 of the whole file in lower-case hex, and a finding if the checksum is missing or wrong.</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
     {
         bool hasChecksum = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
@@ -37,9 +33,8 @@ internal static class SnapshotChecksum
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
-    // Checks whether a snapshot's checksum is wrong only because a tool opened the file for writing. Opening the file for writing changes
-    // no etcd data, but increases the transaction IDs in the file's two bbolt meta pages. This method recomputes the checksum with lower
-    // transaction IDs, and returns true if one of the results matches the stored checksum.
+    // Opening the file for writing changes no data, but raises the transaction IDs in both meta pages. This method recomputes the checksum
+    // with lower IDs.
     private static bool WasOpenedForWriting(Stream snapshot, long length, byte[] checksum, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
@@ -58,9 +53,8 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // A snapshot's database file starts with two header pages (bbolt meta pages), and each page holds a transaction ID. The IDs
-                // from the time when the snapshot was saved are unknown, so try a different pair of IDs in each loop iteration. In a newly
-                // saved snapshot, the second page's ID is one less than the first page's ID.
+                // The original IDs are unknown, so try several pairs. In a new snapshot, the second page's ID is one less than the first
+                // page's.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);
@@ -75,8 +69,7 @@ internal static class SnapshotChecksum
         }
     }
 
-    // Feeds a byte range of the snapshot file into each of the given hashes. If the file is truncated during the read, this method returns
-    // early without an error. The caller then detects the truncation as a checksum mismatch.
+    // Returns early if the file is truncated during the read. The caller then finds a checksum mismatch.
     private static void Append(Stream file, long start, long end, IncrementalHash[] hashes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[Math.Min(end - start, 1 << 20)];

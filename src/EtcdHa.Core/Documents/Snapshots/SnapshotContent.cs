@@ -10,8 +10,7 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Reads etcd's data from the bbolt buckets of a snapshot. The bucket layout is defined in etcd's server/storage/schema.</summary>
 internal sealed class SnapshotContent
 {
-    // Ignore case when parsing the JSON that etcd stores in its database, because etcd capitalizes property names differently than C#. etcd
-    // starts them with a lower-case letter and spells "URLs" in capitals.
+    // etcd's JSON starts property names with a lower-case letter, and spells "URLs" in capitals.
     private static readonly JsonSerializerOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
 
     private readonly List<EtcdSnapshotMember> _members = [];
@@ -25,10 +24,10 @@ internal sealed class SnapshotContent
 
     private SnapshotContent(EtcdSnapshot snapshot) => _snapshot = snapshot;
 
-    /// <summary>Reads the whole etcd database in a snapshot file, in a single pass.</summary>
-    /// <param name="file">A seekable stream with the snapshot.</param>
-    /// <param name="snapshot">The facts that are already known about the snapshot file, such as its path.</param>
-    /// <returns>A copy of <paramref name="snapshot"/> that also has the values read from the database, such as the data hash.</returns>
+    /// <summary>
+    /// Reads the whole database in one pass, and returns a copy of <paramref name="snapshot"/> with the values that were read.
+    /// </summary>
+    /// <param name="file">A seekable stream.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {

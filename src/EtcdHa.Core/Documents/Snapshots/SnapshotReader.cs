@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
 /// <summary>
-/// Verifies a snapshot file without etcd's tools. This class reads the file in several passes, so it needs little memory even for a large
-/// file.
+/// Verifies a snapshot without etcd's tools. It reads the file in several passes, so it needs little memory. The other types in this folder
+/// read the layers of the file: the archive, the checksum, the bbolt pages and etcd's entries.
 /// </summary>
 internal static class SnapshotReader
 {

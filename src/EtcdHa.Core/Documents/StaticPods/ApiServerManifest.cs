@@ -29,7 +29,6 @@ internal sealed class ApiServerManifest
     public string? EncryptionConfigPath => this["encryption-provider-config"] is { Length: > 0 } path
         ? ObservedPod.Read(_text)?.Volumes.HostPath(path) ?? path : null;
 
-    /// <summary>Parses the etcd settings from the text of an API server's static pod manifest.</summary>
     /// <returns>Null if no container in the manifest has <c>--etcd-servers</c>.</returns>
     public static ApiServerManifest? Read(string text)
     {
@@ -46,17 +45,12 @@ internal sealed class ApiServerManifest
         }
     }
 
-    /// <summary>Returns the etcd endpoints from the <c>--etcd-servers</c> flags in a kube-apiserver command line.</summary>
     public static IReadOnlyList<string> ServersOf(IEnumerable<string> arguments)
         => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
 
-    /// <summary>
-    /// Returns the text of the API server's manifest with new etcd endpoints. The flags in <paramref name="files"/> are added if the
-    /// manifest lacks them. The rest of the manifest is preserved byte for byte.
-    /// </summary>
-    /// <param name="files">The flags to add if the manifest does not already set them.</param>
-    /// <returns>The new text. Null if the manifest does not put each API server argument on its own line; such a manifest must be edited by
-    /// hand.</returns>
+    /// <summary>Returns the manifest with new etcd endpoints. The rest is preserved byte for byte.</summary>
+    /// <param name="files">The flags to add if the manifest lacks them.</param>
+    /// <returns>Null if the arguments are not one per line. Such a manifest must be edited by hand.</returns>
     public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
     {
         string[] lines = _text.Split('\n');
@@ -81,8 +75,7 @@ internal sealed class ApiServerManifest
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
         => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
-    // Finds one command-line argument of the API server in the manifest text. Returns the argument's line in three parts: the text before
-    // the argument, the argument itself, and the text after it. Returns null if the argument is not a YAML list item on its own line.
+    // Splits the argument's line into three parts. Returns null if the argument is not a list item on its own line.
     private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
     {
         string line = lines[word.Line - 1];
@@ -93,7 +86,7 @@ internal sealed class ApiServerManifest
         return source is null || before.Trim() != "-" ? null : (before, source, rest[source.Length..]);
     }
 
-    // Parses the flags in the API server's command line. Like kube-apiserver, this method treats an underscore in a flag name as a hyphen.
+    // Like kube-apiserver, treats an underscore in a flag name as a hyphen.
     private static IEnumerable<Flag> FlagsOf(YamlScalar[] words)
     {
         for (int i = 0; i < words.Length; i++)
@@ -117,7 +110,6 @@ internal sealed class ApiServerManifest
     private static YamlTree? Field(YamlTree? tree, string name) => ManifestDifference.Field(tree, name);
 
     /// <summary>A flag in the API server's command line.</summary>
-    /// <param name="Words">The command-line arguments that make up the flag: one for <c>--name=value</c>, two for
-    /// <c>--name value</c>.</param>
+    /// <param name="Words">One argument for <c>--name=value</c>, two for <c>--name value</c>.</param>
     private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
 }

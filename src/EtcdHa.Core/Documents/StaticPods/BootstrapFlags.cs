@@ -12,9 +12,8 @@ internal static class BootstrapFlags
     public static bool Includes(string flag) => Names.Contains(flag);
 
     /// <summary>
-    /// Chooses between a host's existing etcd manifest and the desired manifest. Returns the existing manifest if the two are equivalent
-    /// (see <see cref="EtcdPod"/>), which avoids a needless restart. Once the cluster exists, the <c>--initial-cluster*</c> flags are
-    /// ignored, because a membership change makes them outdated.
+    /// Returns the host's manifest if it is equivalent to the desired one (see <see cref="EtcdPod"/>), which avoids a restart. Once the
+    /// cluster exists, the <c>--initial-cluster*</c> flags are ignored, because a membership change makes them outdated.
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)

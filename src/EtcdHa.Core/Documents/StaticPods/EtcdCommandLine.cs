@@ -1,10 +1,8 @@
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The effective settings of an etcd process. A setting can come from a flag (<c>--name=x</c>, <c>--name x</c> or <c>-name=x</c>), an
-/// environment variable (<c>ETCD_NAME=x</c>) or a configuration file. This class follows etcd's precedence rules
-/// (server/etcdmain/config.go). Flags override environment variables. If there is a configuration file, both flags and environment
-/// variables are ignored.
+/// The effective settings of an etcd process, with etcd's precedence (server/etcdmain/config.go). Flags (<c>--name=x</c>, <c>--name x</c>,
+/// <c>-name=x</c>) override environment variables (<c>ETCD_NAME=x</c>). If there is a configuration file, both are ignored.
 /// </summary>
 internal sealed class EtcdCommandLine
 {
@@ -15,23 +13,17 @@ internal sealed class EtcdCommandLine
 
     private EtcdCommandLine(Dictionary<string, string> settings) => _settings = settings;
 
-    /// <summary>
-    /// Returns the value of the etcd flag with the given name (without leading dashes), or null if the flag is not set. If the flag is
-    /// repeated, the last value is returned.
-    /// </summary>
+    /// <summary>The value of a flag (named without leading dashes), or null if it is not set. The last occurrence wins.</summary>
     public string? this[string name] => _settings.GetValueOrDefault(name);
 
     public IEnumerable<EtcdNameValue> All => _settings.Select(setting => new EtcdNameValue(setting.Key, setting.Value));
 
-    /// <summary>Whether these settings turn on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => IsOn(this[ForceNewCluster]);
 
     /// <summary>Returns the value of a Boolean flag; null if the flag is not set.</summary>
     public bool? Switch(string name) => this[name] is { } value ? IsOn(value) : null;
 
-    /// <summary>
-    /// Checks whether a command line turns on <c>--force-new-cluster</c>. A Boolean flag takes a value only after an equals sign.
-    /// </summary>
+    /// <summary>A Boolean flag takes a value only after an equals sign.</summary>
     public static bool ForcesNewClusterIn(IEnumerable<string> arguments)
         => IsOn(arguments.SelectMany(word => Flags([word])).LastOrDefault(flag => flag.Name == ForceNewCluster).Value);
 
@@ -74,10 +66,7 @@ internal sealed class EtcdCommandLine
         return new(flags);
     }
 
-    /// <summary>
-    /// Returns the name and value of each flag in a command line, in order. The names have no leading dashes. A flag without a value gets
-    /// the value "true", as in Go's flag package.
-    /// </summary>
+    /// <summary>Returns the flags in order, without leading dashes. A flag without a value is "true", as in Go's flag package.</summary>
     public static IEnumerable<(string Name, string Value)> Flags(IEnumerable<string> arguments)
     {
         string[] words = [.. arguments];
@@ -95,8 +84,7 @@ internal sealed class EtcdCommandLine
         }
     }
 
-    // Checks whether a Boolean etcd flag is turned on. The flag is off if its value is missing, is empty, or is a Go or YAML spelling of
-    // false, such as "0" or "no". Any other value counts as on, including an unexpanded variable such as $(FLAG).
+    // Any value other than a Go or YAML spelling of false counts as on, including an unexpanded variable such as $(FLAG).
     private static bool IsOn(string? value)
         => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 

@@ -9,13 +9,13 @@ using Json.Patch;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Generates the etcd static pod manifest, byte for byte as <c>kubeadm init phase etcd local</c> does (kubeadm source:
-/// phases/etcd/local.go). To get the same output from kubeadm, use the topology's Kubernetes version and the configuration file from
-/// <see cref="KubeadmConfigWriter"/>. The settings that such a file cannot express, such as patches, are applied afterwards.
+/// Generates etcd's manifest, byte for byte as <c>kubeadm init phase etcd local</c> does with the file from
+/// <see cref="KubeadmConfigWriter"/> (phases/etcd/local.go). Settings that such a file cannot express, such as patches, are applied
+/// afterwards. The other types in this folder parse, compare, edit and import the manifests that are found on hosts.
 /// </summary>
 internal static class EtcdManifest
 {
-    /// <summary>Returns the text of a member's static pod manifest (<c>etcd.yaml</c>), with LF line endings.</summary>
+    /// <summary>Returns the text of <c>etcd.yaml</c>, with LF line endings.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown, or <c>PatchInvalid</c>.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member) => Write(topology, member, SpecOf(topology, member));
 
@@ -24,7 +24,7 @@ internal static class EtcdManifest
 
     public static EtcdPodSpec SpecOf(EtcdTopology topology, EtcdMember member) => EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member));
 
-    /// <summary>Returns the user that a member's etcd runs as. Only a patch can make it another user than root.</summary>
+    /// <summary>Returns the user that a member's etcd runs as. It is root unless a patch changes it.</summary>
     public static UnixUser UserOf(EtcdTopology topology, EtcdMember member)
         => topology.Patches.Count + member.Patches.Count == 0 ? default : EtcdPod.Parse(Write(topology, member))!.User;
 

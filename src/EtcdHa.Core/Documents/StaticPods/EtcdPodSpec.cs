@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The settings from which kubeadm builds the etcd pod. EtcdHa must derive the same etcd manifest from these settings as kubeadm does. This
-/// also applies to settings that EtcdHa itself never generates, because the tests use such settings to compare EtcdHa with kubeadm.
+/// The settings from which kubeadm builds the etcd pod. The result must match kubeadm's even for settings that EtcdHa never generates,
+/// because the tests use them to compare the two.
 /// </summary>
 internal sealed partial record EtcdPodSpec
 {
@@ -20,7 +20,7 @@ internal sealed partial record EtcdPodSpec
     public required string AdvertiseAddress { get; init; }
     public required string Image { get; init; }
 
-    /// <summary>Whether the manifest uses the command-line flag names that etcd 3.6 introduced, instead of the older names.</summary>
+    /// <summary>Whether the manifest uses the flag names that etcd 3.6 introduced.</summary>
     public required bool UsesCurrentFlagNames { get; init; }
 
     public required string DataDirectory { get; init; }
@@ -28,15 +28,12 @@ internal sealed partial record EtcdPodSpec
     public required IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; }
     public required IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init; }
 
-    /// <summary>
-    /// The member's default client URL: its advertise address with port 2379. As in kubeadm, extra etcd arguments do not change this value.
-    /// </summary>
+    /// <summary>As in kubeadm, extra arguments do not change this URL.</summary>
     public string AdvertiseClientUrl => "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2379);
 
     /// <summary>kubeadm's <c>timeouts.controlPlaneComponentHealthCheck</c>: how long the startup probe may fail.</summary>
     public TimeSpan HealthCheckTimeout { get; init; } = DefaultHealthCheckTimeout;
 
-    /// <summary>Builds the specification of the etcd pod from a kubeadm configuration, in the same way as kubeadm.</summary>
     /// <param name="kubeadm">The kubeadm version to imitate. If null, the Kubernetes version in the configuration is used.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version or the kubeadm version is invalid or unknown.</exception>
     public static EtcdPodSpec Of(KubeadmEtcdConfig config, KubernetesVersion? kubeadm = null)
@@ -50,7 +47,7 @@ internal sealed partial record EtcdPodSpec
         {
             Shape = release.Shapes.At(version.Patch),
 
-            // Trim the node name and convert it to lower case, as kubeadm does (util/config SetNodeRegistrationDynamicDefaults).
+            // As in kubeadm (util/config SetNodeRegistrationDynamicDefaults).
             NodeName = Required(config.NodeName, nameof(config.NodeName)).Trim().ToLowerInvariant(),
             AdvertiseAddress = Canonical(Required(config.AdvertiseAddress, nameof(config.AdvertiseAddress))),
             Image = $"{repository}/etcd:{tag}",
@@ -64,8 +61,7 @@ internal sealed partial record EtcdPodSpec
     }
 
     /// <summary>
-    /// The endpoint to which the kubelet sends etcd's health probes. It is the first URL in etcd's listen-metrics-urls argument. If that
-    /// argument is repeated, the last occurrence counts. This matches GetEtcdProbeEndpoint in kubeadm's util/staticpod.
+    /// The probes' endpoint: the first URL in the last listen-metrics-urls argument (GetEtcdProbeEndpoint in kubeadm's util/staticpod).
     /// </summary>
     public (string Host, int Port, string Scheme) ProbeEndpoint
     {
@@ -84,9 +80,8 @@ internal sealed partial record EtcdPodSpec
     }
 
     /// <summary>
-    /// The shell command that kubeadm used as the liveness probe up to Kubernetes 1.15 (kubeadm util/staticpod EtcdProbe). The command
-    /// queries port 2379 at the first address in listen-client-urls. If that address is a DNS name, EtcdHa uses the loopback address,
-    /// whereas kubeadm resolves the name.
+    /// kubeadm's liveness probe up to Kubernetes 1.15 (util/staticpod EtcdProbe). If the first listen address is a DNS name, EtcdHa uses
+    /// the loopback address, whereas kubeadm resolves the name.
     /// </summary>
     public string ProbeCommand
     {
@@ -115,11 +110,11 @@ internal sealed partial record EtcdPodSpec
         }
     }
 
-    /// <summary>The environment variables of the etcd container, sorted by name. If a name is repeated, its last value is used.</summary>
+    /// <summary>Sorted by name. If a name is repeated, its last value is used.</summary>
     public IReadOnlyList<EtcdEnvironmentVariable> Environment =>
         [.. ExtraEnvs.GroupBy(e => e.Name, StringComparer.Ordinal).Select(g => g.Last()).OrderBy(e => e.Name, StringComparer.Ordinal)];
 
-    // Converts an IP address to its canonical form, as kubeadm does with the advertise address (util/config SetAPIEndpointDynamicDefaults).
+    // kubeadm does the same with the advertise address (util/config SetAPIEndpointDynamicDefaults).
     private static string Canonical(string address)
         => IpLiteral.ParseSloppy(address) is IPAddress parsed ? IpLiteral.Format(parsed) : address;
 
@@ -137,8 +132,7 @@ internal sealed partial record EtcdPodSpec
         string clientUrl = AdvertiseClientUrl;
         string peerUrl = "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2380);
 
-        // The path of the certificates directory may end with a slash. kubeadm removes that slash when it builds etcd's flags, so do the
-        // same here. (In the pod's volumes and in the probe command, kubeadm keeps the slash.)
+        // kubeadm removes a trailing slash in etcd's flags, but keeps it in the volumes and in the probe command.
         string certificates = CertificatesDirectory.TrimEnd('/') + "/etcd";
         return
         [
@@ -163,8 +157,7 @@ internal sealed partial record EtcdPodSpec
         ];
     }
 
-    // Matches an etcd listen URL. The pattern covers only the part of Go's URL syntax (net/url) that etcd URLs need. If a URL does not
-    // match, EtcdHa behaves as if the URL had not been specified.
+    // Covers only the part of Go's URL syntax (net/url) that etcd needs. A URL that does not match is treated as not specified.
     [GeneratedRegex(
         @"\A(?<scheme>[A-Za-z][A-Za-z0-9+.-]*)://([^/?#@\s]*@)?(?<host>\[[^\]%\s]*\]|[^:/?#@%\[\]\s]*)(:(?<port>[0-9]*))?([/?#]\P{Cc}*)?\z",
         RegexOptions.CultureInvariant)]

@@ -5,8 +5,8 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Writes the etcd static pod manifest as YAML, in the same format as kubeadm. Keys are in alphabetical order. List items have the same
-/// indentation as their parent key. Scalars are formatted as in the go-yaml library.
+/// Writes the manifest in kubeadm's YAML format: keys in alphabetical order, list items at their parent's indentation, and scalars as in
+/// go-yaml.
 /// </summary>
 internal sealed class EtcdPodWriter
 {
@@ -143,17 +143,16 @@ internal sealed class EtcdPodWriter
             }
             else if (variable.Value.Length > 0)
             {
-                // Write only a non-empty value, because kubeadm's serializer omits an empty value.
+                // kubeadm's serializer omits an empty value.
                 Value("      value: ", variable.Value);
             }
         }
     }
 
-    // Writes the etcd pod's liveness probe in the same way as kubeadm (see util/staticpod in kubeadm's source).
+    // Follows kubeadm's util/staticpod.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // Choose the initial delay and the period of the liveness probe. If the pod has a startup probe, both are 10 seconds. If the pod
-        // has no startup probe, the initial delay is 15 seconds and the period is 0, which stands for Kubernetes' default period.
+        // In seconds. A period of 0 stands for the Kubernetes default.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {
@@ -229,7 +228,7 @@ internal sealed class EtcdPodWriter
 
     private void Lines(string lines) => _text.Append(lines).Append('\n');
 
-    // Writes a numeric field unless the value is zero, because kubeadm's serializer omits such a field.
+    // kubeadm's serializer omits a zero.
     private void Number(string field, int number)
     {
         if (number != 0)
@@ -238,8 +237,7 @@ internal sealed class EtcdPodWriter
         }
     }
 
-    // Writes a YAML field or list item. A long value may be wrapped onto several lines. A field's continuation lines are indented two
-    // columns more than its key. A list item's continuation lines align with the start of its value.
+    // A long value may wrap. Continuation lines are indented two columns more than a field's key, or aligned with a list item's value.
     private void Value(string field, string value)
     {
         string key = field.TrimStart(' ', '-');

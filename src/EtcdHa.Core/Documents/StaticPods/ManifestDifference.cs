@@ -15,9 +15,7 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
         .. OfFlags(expected.FlagLines(_ => false), actual.FlagLines(_ => false)),
     ];
 
-    /// <summary>
-    /// Returns the flags that differ between two command lines. If a flag occurs several times, all of its values are compared.
-    /// </summary>
+    /// <summary>If a flag is repeated, all of its values are compared.</summary>
     public static IReadOnlyList<ManifestDifference> OfFlags(IEnumerable<string> expected, IEnumerable<string> actual)
     {
         Dictionary<string, string> desired = Flags(expected);
@@ -49,7 +47,6 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
     /// <summary>Returns the command and arguments in a manifest, or null if the text is not a pod with a command.</summary>
     public static IReadOnlyList<string>? CommandOf(string manifest) => Read(manifest)?.Command;
 
-    /// <summary>Returns the container image in a manifest, or null if the manifest has no image.</summary>
     public static string? ImageOf(string manifest) => Read(manifest)?.Image;
 
     private static string Content(YamlTree tree) => tree switch

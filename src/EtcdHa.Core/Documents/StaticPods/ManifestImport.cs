@@ -7,18 +7,16 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Builds a topology from the etcd manifests of a running cluster. This class generates manifests from several candidate topologies, and
-/// picks the candidate whose manifests are closest to the existing manifests. If the cluster was built by following the kubeadm HA etcd
-/// guide, the generated manifests equal the existing manifests. Any remaining differences become patches.
+/// Builds a topology from the manifests of a running cluster. It tries several candidate topologies, and picks the one whose generated
+/// manifests are closest. For a cluster that follows the kubeadm guide, they are equal. Any remaining differences become patches.
 /// </summary>
 internal static class ManifestImport
 {
     private const string InitialCluster = "initial-cluster";
     private const string ListenPeerUrls = "listen-peer-urls";
 
-    /// <summary>Builds a topology from the members of a running cluster.</summary>
-    /// <param name="members">All members of the cluster. A bootstrap setting, such as initial-cluster-token, is taken from the first member
-    /// that has it.</param>
+    /// <param name="members">All members. A bootstrap setting, such as initial-cluster-token, comes from the first member that has
+    /// it.</param>
     /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>:
     /// the cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
@@ -59,8 +57,7 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // This combination of Kubernetes version and kubeadm API version cannot express one of the imported cluster's settings.
-                // Keep the first such error, and try the next combination.
+                // This Kubernetes version and API version cannot express one of the settings. Try the next candidate.
                 refusal ??= e;
             }
         }
@@ -97,8 +94,7 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdPodWriter.Write(EtcdManifest.SpecOf(topology, topology.Members.First(m => m.Name == member.Name)));
 
-    // Returns a score that measures how much two manifests differ. Each line that appears in only one of the manifests raises the score.
-    // Manifests that are identical apart from the order of their etcd flags have the score 0.
+    // Each line that is in only one manifest raises the score. It is 0 if the manifests differ only in the order of their flags.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -107,9 +103,8 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions to try when EtcdHa detects which kubeadm version generated a cluster's etcd manifests. The candidates
-    // are the versions found on the hosts, and every version whose default etcd image has the cluster's image tag. If no version uses that
-    // tag by default, the newest patch release of every Kubernetes minor version is also a candidate.
+    // The candidates are the versions found on the hosts, and every version whose default etcd image has this tag. If no version has that
+    // tag, the newest patch release of every minor version is tried.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -132,8 +127,7 @@ internal static class ManifestImport
     private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
-    // Builds the part of the kubeadm configuration that all members share. The key algorithm and the certificate validity periods are set
-    // only for kubeadm API version v1beta4, because older API versions have no such fields.
+    // The settings that all members share. Only v1beta4 has fields for the key algorithm and the validity periods.
     private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
@@ -151,8 +145,7 @@ internal static class ManifestImport
             ? (image.Repository, image.Name, tag, image.Digest)
             : throw Unrepresentable(member, "image", pod.Image ?? "", "the image as repository/name:tag");
 
-    // Returns the name and peer URL of each member, in the order in which the --initial-cluster flag lists them. The order comes from the
-    // manifest with the longest list, because older manifests do not list members that were added later.
+    // The order is that of the longest --initial-cluster, because older manifests do not list members that were added later.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods, ObservedSettings settings)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
@@ -184,10 +177,7 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>
-    /// A member of the running cluster that is being imported. This record derives the member's kubeadm configuration from the member's
-    /// manifest and certificates.
-    /// </summary>
+    /// <summary>Derives a member's kubeadm configuration from its manifest and certificates.</summary>
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
@@ -236,9 +226,8 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag with kubeadm's
-        // default value is left out, unless the manifest repeats the flag or the user evidently added it. Newer kubeadm versions write the
-        // user's flags after kubeadm's own sorted flags, so a flag in that position counts as added by the user.
+        // Returns the flags that must become extra arguments. A flag with kubeadm's default value is left out, unless it is repeated or the
+        // user added it. Newer kubeadm versions write the user's flags after their own sorted flags.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -254,13 +243,11 @@ internal static class ManifestImport
                 .Concat(variables).Where(flag => !ArgumentRules.IsOwned(flag.Name) && !ArgumentRules.IsLocation(flag.Name));
         }
 
-        // Checks whether an environment variable of an imported etcd pod sets an option that EtcdHa already sets with a command-line flag.
-        // Such a variable is left out of the imported topology, because etcd exits if an option is set by both a variable and a flag.
+        // A variable that duplicates a generated flag is not imported, because etcd exits if both set the same option.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
-        // Returns the member's URL flags, and the certificate paths that differ from kubeadm's. An unknown URL is taken to be the usual
-        // one.
+        // Returns the URL flags, and the certificate paths that differ from kubeadm's. An unknown URL is assumed to be the usual one.
         private IEnumerable<EtcdNameValue> Locations(EtcdNameValue[] defaults)
         {
             string advertised = Member.ClientUrls.Count > 0 ? string.Join(',', Member.ClientUrls)
@@ -279,8 +266,7 @@ internal static class ManifestImport
         private string? Expanded(string flag) => SettingOf(Member, Pod, flag) is var value
             && value?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?[flag] ?? value : value;
 
-        // Returns the member's IP address. The method looks for an IP address in the member's peer URL, then in --listen-peer-urls, and
-        // then in the SANs of the peer certificate. kubeadm puts the host's address first among the IP addresses in those SANs.
+        // The peer certificate is the last resort. kubeadm puts the host's address first among its IP SANs.
         private string Address()
         {
             string[] hosts =
@@ -296,9 +282,7 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Returns the extra SANs of a member's certificate, which are the SANs that kubeadm does not add by default. SANs that are specific
-        // to this member come first, and SANs that all members share come last. EtcdHa uses the same order in the kubeadm configurations
-        // that it generates.
+        // Returns the SANs that kubeadm does not add by default. The shared SANs come last, as in a generated kubeadm configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

@@ -9,22 +9,18 @@ internal sealed record ObservedMember(
     string Source, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, string Manifest)
 {
     /// <summary>
-    /// The effective settings of the member's etcd process, if some of them come from outside the static pod manifest, such as from an etcd
-    /// configuration file. Null if the manifest contains all the settings.
+    /// etcd's effective settings if some come from outside the manifest, such as from a configuration file; otherwise null.
     /// </summary>
     public EtcdCommandLine? Settings { get; init; }
 
-    /// <summary>The SANs in the member's server certificate.</summary>
     public IReadOnlyList<string> ServerCertSans { get; init; } = [];
 
-    /// <summary>The SANs in the member's peer certificate.</summary>
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 }
 
 /// <summary>
-/// The cluster settings that Import-EtcdCluster needs but cannot read from the etcd manifests, such as the certificates' key algorithm. The
-/// settings include hints about the Kubernetes version. The manifests alone do not identify that version, because several kubeadm versions
-/// generate identical manifests.
+/// The settings that Import-EtcdCluster cannot read from the manifests. They include hints about the Kubernetes version, because several
+/// kubeadm versions generate identical manifests.
 /// </summary>
 internal sealed record ObservedSettings
 {

@@ -17,13 +17,9 @@ internal sealed record ObservedPod(
 {
     private const string ProbePeriod = "10";
 
-    /// <summary>The pod's volumes, which translate container paths to host paths.</summary>
     public required PodVolumes Volumes { get; init; }
 
-    /// <summary>
-    /// The container's command and arguments. If a shell wraps the etcd command (<c>sh -c '…'</c>), the shell's script is split into
-    /// separate arguments.
-    /// </summary>
+    /// <summary>The container's command and arguments. The script of a shell wrapper (<c>sh -c '…'</c>) is split into words.</summary>
     private string[] Words { get; init; } = [];
 
     /// <summary>The container's environment variables as <c>NAME=value</c>. Paths in the values are not translated to host paths.</summary>
@@ -33,7 +29,6 @@ internal sealed record ObservedPod(
     public string? ConfigFile => Flags.LastOrDefault(f => f.Name == EtcdCommandLine.ConfigFile)?.Value
         ?? Environment.LastOrDefault(v => ArgumentRules.FlagOf(v.Name) == EtcdCommandLine.ConfigFile)?.Value;
 
-    /// <summary>Whether the pod's command or environment turns on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => EtcdCommandLine.ForcesNewClusterIn(Words) || EtcdCommandLine.Read([], Variables, []).ForcesNewCluster;
 
     /// <summary>Parses a static pod manifest. Returns null if the text does not define a pod whose container has a command.</summary>
@@ -66,17 +61,16 @@ internal sealed record ObservedPod(
             Volumes = volumes,
             Words = words,
 
-            // Reverse the environment variables, so that the last definition of a duplicate name takes precedence.
+            // Reversed, so that the last definition of a duplicate name wins.
             Variables = [.. Enumerable.Reverse(variables).Select(v => $"{v.Name}={v.Value}")],
         };
     }
 
-    /// <summary>Returns the etcd settings that this pod defines. Container paths in the settings are translated to host paths.</summary>
+    /// <summary>Returns etcd's settings, with host paths.</summary>
     /// <param name="configLines">The lines of <see cref="ConfigFile"/>.</param>
     public EtcdCommandLine Settings(IEnumerable<string> configLines) => EtcdCommandLine.Read(Words, Variables, configLines).OnHost(Volumes);
 
-    // If a shell wraps the etcd command, as in "sh -c 'exec etcd --name=a'", returns the words of the shell's script. The shell's own
-    // options, such as -c, are dropped. A command without a shell is returned unchanged.
+    // If a shell wraps the command, as in "sh -c 'exec etcd --name=a'", returns the words of the script, without the shell's options.
     private static string[] Unwrap(IReadOnlyList<string> command)
     {
         int shell = command.TakeWhile(word => word[(word.LastIndexOf('/') + 1)..] is not ("sh" or "bash" or "dash" or "ash")).Count();

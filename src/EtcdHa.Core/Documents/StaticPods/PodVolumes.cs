@@ -10,13 +10,9 @@ internal sealed class PodVolumes
 
     private readonly string _workingDirectory;
 
-    // The etcd container's volume mounts, sorted from the longest mount path to the shortest. HostPath is null if the volume is not a
-    // hostPath volume.
+    // The longest mount path comes first. HostPath is null if the volume is not a hostPath volume.
     private readonly (string MountPath, string? HostPath)[] _mounts;
 
-    /// <summary>Reads the volume mounts of the etcd container from a static pod manifest.</summary>
-    /// <param name="spec">The pod's spec.</param>
-    /// <param name="container">The etcd container in that spec.</param>
     public PodVolumes(YamlTree? spec, YamlTree? container)
     {
         _workingDirectory = Text(container, "workingDir") ?? "/";
@@ -64,9 +60,8 @@ internal sealed class PodVolumes
     }
 
     /// <summary>
-    /// Returns the value of an etcd flag. If the value is a path inside the container, returns the corresponding path on the host. If a
-    /// data directory is not in a hostPath volume, the text "(inside the container only)" is appended to its path, so that it cannot be
-    /// mistaken for a path on the host.
+    /// Translates a flag's value if it is a container path. A data directory outside all hostPath volumes gets a suffix, so that it cannot
+    /// be mistaken for a host path.
     /// </summary>
     public string Resolve(string flag, string value)
     {
@@ -74,9 +69,6 @@ internal sealed class PodVolumes
         return !isPath || value.Length == 0 ? value : HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
     }
 
-    /// <summary>
-    /// Checks whether etcd's data directory is in a hostPath volume, rather than only inside the container. Pass the directory's path as
-    /// <see cref="Resolve"/> returned it.
-    /// </summary>
+    /// <summary>Checks whether a data directory that <see cref="Resolve"/> returned is in a hostPath volume.</summary>
     public static bool IsOnHost(string resolved) => !resolved.EndsWith(NotOnHost, StringComparison.Ordinal);
 }

@@ -11,10 +11,7 @@ internal static class RestartedPod
 {
     public const string Annotation = "kubectl.kubernetes.io/restartedAt";
 
-    /// <summary>
-    /// Returns a static pod manifest with its <c>kubectl.kubernetes.io/restartedAt</c> annotation set to the specified time. All other
-    /// lines are unchanged.
-    /// </summary>
+    /// <summary>Sets the annotation, and leaves all other lines unchanged.</summary>
     /// <returns>Null if the manifest's metadata is not in YAML block style.</returns>
     public static string? Annotate(string manifest, DateTimeOffset now)
     {
@@ -63,7 +60,7 @@ internal static class RestartedPod
         }
     }
 
-    // Returns the indexes of the YAML lines that are nested under the line at index parent. Blank lines and comment lines are left out.
+    // Returns the indexes of the lines nested under the parent line, without blank lines and comments.
     private static int[] Children(List<string> lines, int parent) =>
     [
         .. Enumerable.Range(parent + 1, lines.Count - parent - 1)

@@ -2,15 +2,13 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>
-/// Describes a private key file in the staging folder by the file's hash and the public key. This record contains no secret.
-/// </summary>
+/// <summary>The hash and the public key of a private key file in the staging folder. It contains no secret.</summary>
 /// <param name="Sha256">SHA-256 of the file, lower-case hex.</param>
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
 /// <summary>
-/// The certificates, keys and kubeadm configuration that a member's host should have, according to the staging folder. If a file was
-/// removed from the staging folder, this record has a null value or no entry for that file.
+/// The certificates, keys and kubeadm configuration that a host should have, according to the staging folder. A file that was removed from
+/// that folder is null or has no entry.
 /// </summary>
 /// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
 /// absent.</param>
@@ -22,10 +20,7 @@ internal sealed record ExpectedFiles(
     string? CaSha256,
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
-    /// <summary>
-    /// Whether a member's host passes the file check both with and without the CA's private key. True if the topology does not specify
-    /// which host keeps that key.
-    /// </summary>
+    /// <summary>True if the topology does not specify which host keeps the CA key. A host is then valid with or without it.</summary>
     public bool IsCaKeyOptional { get; init; }
 
     /// <summary>The SHA-256 of the CA files of an unfinished CA rotation. A host with one of them only lags behind.</summary>

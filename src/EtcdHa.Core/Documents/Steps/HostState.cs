@@ -54,8 +54,5 @@ internal sealed record HostState(
             : path.StartsWith("~/", StringComparison.Ordinal) ? Home.TrimEnd('/') + path[1..]
             : path;
 
-    /// <summary>
-    /// Returns a file owner as <c>user:group</c>, with <see cref="HostStep.SshUserOwner"/> replaced by the SSH user and group.
-    /// </summary>
     public string ResolveOwner(string owner) => owner == HostStep.SshUserOwner ? $"{User}:{Group}" : owner;
 }

@@ -19,16 +19,10 @@ internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Co
         => [.. files.Select(file => new PlannedFile(file.RelativePath, file.Content))];
 }
 
-/// <summary>
-/// Describes the files, directories and systemd units that a member's host should have, as lists of <see cref="HostStep"/> objects. Each
-/// list corresponds to one section of the kubeadm HA etcd guide.
-/// </summary>
+/// <summary>The steps for a member's host. Each list corresponds to one section of the kubeadm guide.</summary>
 internal static class MemberSteps
 {
-    /// <summary>
-    /// The path of the kubeadm configuration file on each host. The kubeadm HA etcd guide also stores this file in the SSH user's home
-    /// directory.
-    /// </summary>
+    /// <summary>The kubeadm guide also puts this file in the SSH user's home directory.</summary>
     public const string KubeadmConfigPath = "~/kubeadmcfg.yaml";
 
     public const string KubeletUnit = "kubelet.service";
@@ -44,13 +38,9 @@ internal static class MemberSteps
     private const int Read = 4;
     private const int Enter = 1;
 
-    /// <summary>
-    /// Returns the steps that implement the section "Configure the kubelet to be a service manager for etcd" of the kubeadm HA etcd guide.
-    /// The steps write the kubelet's systemd drop-in, write the KubeletConfiguration file, and make sure that the kubelet runs. The
-    /// KubeletConfiguration file is omitted if the kubelet is configured only by flags.
-    /// </summary>
-    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: the path of the drop-in or of the KubeletConfiguration is not an
-    /// absolute file path.</exception>
+    /// <summary>The guide's section "Configure the kubelet to be a service manager for etcd".</summary>
+    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: the drop-in or the configuration path is not an absolute file
+    /// path.</exception>
     public static IReadOnlyList<HostStep> KubeletService(KubeletOptions options, KubeletSettings settings)
     {
         RequireFilePath(options.ConfigPath, KubeletOptions.DefaultConfigPath);
@@ -73,18 +63,14 @@ internal static class MemberSteps
         ];
         return
         [
-            // By default, the kubelet's systemd drop-in and its configuration file are in the same directory. Remove duplicates from the
-            // list of directories, so that the plan does not list a directory twice.
+            // The drop-in and the configuration file may be in the same directory.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
         ];
     }
 
-    /// <summary>
-    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to the member's host. New certificates and keys get the
-    /// owner and file modes that kubeadm would give them.
-    /// </summary>
+    /// <summary>Copies a member's pki directory and kubeadmcfg.yaml. New certificates and keys get kubeadm's owner and modes.</summary>
     public static IReadOnlyList<HostStep> MemberFiles(
         EtcdTopology topology, EtcdMember member, IReadOnlyList<PlannedFile> pki, string kubeadmConfig, AccessPolicy access) =>
     [
@@ -93,7 +79,6 @@ internal static class MemberSteps
         .. Certificates(topology, member, pki, access),
     ];
 
-    /// <summary>Returns the steps that create the directories for a member's certificates and keys.</summary>
     public static IEnumerable<DirectoryStep> CertificateDirectories(
         EtcdTopology topology, EtcdMember member, IEnumerable<string> files, AccessPolicy access)
     {
@@ -109,13 +94,12 @@ internal static class MemberSteps
             ];
     }
 
-    /// <summary>Returns the steps that write certificates and keys into existing directories on a member's host.</summary>
+    /// <summary>The directories must already exist.</summary>
     public static IEnumerable<HostStep> Certificates(
         EtcdTopology topology, EtcdMember member, IEnumerable<PlannedFile> files, AccessPolicy access)
         => files.Where(file => !member.SharesFileWithKey(topology, file.RelativePath))
             .Select(file => Certificate(topology, member, file, access)).DistinctBy(step => step.Target);
 
-    /// <summary>Returns the step that writes one certificate or key on a member's host.</summary>
     public static HostStep Certificate(EtcdTopology topology, EtcdMember member, PlannedFile file, AccessPolicy access)
     {
         string path = member.PathOf(topology, file.RelativePath);
@@ -128,21 +112,17 @@ internal static class MemberSteps
         };
     }
 
-    /// <summary>Returns the step that writes kubeadmcfg.yaml, unless the topology leaves that file unmanaged.</summary>
+    /// <summary>Empty if the topology leaves kubeadmcfg.yaml unmanaged.</summary>
     internal static FileStep[] KubeadmConfig(EtcdTopology topology, string text)
         => topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? [] : [KubeadmConfig(text)];
 
-    /// <summary>Returns the <see cref="FileStep"/> that writes kubeadmcfg.yaml.</summary>
     internal static FileStep KubeadmConfig(string text)
         => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~")
         {
             EquivalentSha256 = Sha256Sum.Of(Utf8(InitialClusterState.Opposite(text))),
         };
 
-    /// <summary>
-    /// Returns the steps that write root-owned files into an existing directory on a host. Private key files get mode 0600, and all other
-    /// files get mode 0644.
-    /// </summary>
+    /// <summary>Writes root-owned files into an existing directory. Private keys get mode 0600, and other files get 0644.</summary>
     /// <param name="keepsAccess">Whether existing files keep any owner and mode.</param>
     internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files, bool keepsAccess = false)
         => files.Select(file => new FileStep(
@@ -153,10 +133,7 @@ internal static class MemberSteps
 
     private static int ModeOf(string path) => StagedFile.IsKeyPath(path) ? PrivateFileMode : FileMode;
 
-    /// <summary>
-    /// Returns the steps that create a member's data directory and static pod manifest, as <c>kubeadm init phase etcd local</c> does.
-    /// </summary>
-    /// <param name="manifest">The manifest's text.</param>
+    /// <summary>Creates the data directory and the manifest, as <c>kubeadm init phase etcd local</c> does.</summary>
     public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest, AccessPolicy access) =>
     [
         new MoveAsideStep(topology.DataDirectory, WalDirectory(topology, member)),
@@ -174,11 +151,10 @@ internal static class MemberSteps
         Manifest(manifest) with { Access = access with { Tolerates = topology.CisHardening ? 0 : FileMode } },
     ];
 
-    /// <summary>Returns a member's write-ahead log directory. It is inside the data directory unless the wal-dir argument is set.</summary>
+    /// <summary>Returns the write-ahead log directory.</summary>
     internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
         => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDirectory, "member/wal");
 
-    /// <summary>Returns the <see cref="FileStep"/> that writes the static pod manifest.</summary>
     internal static FileStep Manifest(string text)
         => new(ManifestPath, Utf8(text), HostStep.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))
         {
@@ -186,8 +162,7 @@ internal static class MemberSteps
         };
 
     /// <summary>
-    /// The path to which a member's manifest is moved to stop the member. The path is outside the kubelet's manifest folder, so the member
-    /// stays stopped even after a reboot.
+    /// A manifest is moved here to stop its member. The path is outside the manifest folder, so the member stays stopped after a reboot.
     /// </summary>
     public static string StoppedManifestPath { get; }
         = UnixPath.Join(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), "etcd.yaml.stopped");
@@ -198,7 +173,6 @@ internal static class MemberSteps
     private static HostStep File(string path, ReadOnlyMemory<byte>? content, string owner, int mode, string stageIn)
         => content is { } known ? new FileStep(path, known, owner, mode, stageIn) : new PendingFileStep(path, owner, mode);
 
-    /// <summary>The path of the etcd static pod manifest, which is the same on every host.</summary>
     public static string ManifestPath { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "etcd.yaml");
 
     internal static void RequireFilePath(string path, string example)

@@ -7,8 +7,6 @@ internal sealed record StagedClient(string StagingPath, EtcdMember Member, IRead
     /// <summary>When the certificate was written to the staging folder.</summary>
     public DateTimeOffset WrittenAt { get; init; }
 
-    /// <summary>
-    /// The SHA-256 fingerprints of the client certificates that the staging folder holds, for all members of the cluster.
-    /// </summary>
+    /// <summary>The SHA-256 fingerprints of all members' client certificates in the staging folder.</summary>
     public IReadOnlyList<string?> Known { get; init; } = [];
 }

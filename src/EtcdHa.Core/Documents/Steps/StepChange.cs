@@ -15,12 +15,11 @@ internal enum StepDifference
     Mode = 16,
 }
 
-/// <summary>The result of comparing the desired state of a file, directory or systemd unit with the actual state on a host.</summary>
+/// <summary>The result of comparing a step with a host.</summary>
 /// <param name="Owner">The desired owner as <c>user:group</c> on this host, or null for a unit.</param>
 /// <param name="Reason">The reason for the change. Empty if no change is needed.</param>
 internal sealed record StepChange(HostStep Step, string Path, string? Owner, EtcdChange Change, string Reason)
 {
-    /// <summary>Returns the result object that the cmdlet writes to the pipeline after this change is applied to the host.</summary>
     public EtcdStepResult ToResult() => new()
     {
         Action = Step.Action,
@@ -32,13 +31,10 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
         Sha256 = (Step as FileStep)?.Sha256,
     };
 
-    /// <summary>
-    /// The path at which the old file is kept after this change replaces it. The backup is in the same directory as the file. Null if no
-    /// backup is kept.
-    /// </summary>
+    /// <summary>Where the replaced file is kept, in the same directory; null if no backup is kept.</summary>
     public string? BackupPath { get; init; }
 
-    /// <summary>The ways in which the path differs from its desired state. None for a systemd unit.</summary>
+    /// <summary>None for a systemd unit.</summary>
     public StepDifference Difference { get; init; }
 
     /// <summary>Whether the file is created or its content changes. False if only the owner or mode changes.</summary>

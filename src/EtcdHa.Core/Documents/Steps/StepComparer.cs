@@ -1,12 +1,10 @@
 namespace EtcdHa.Core.Documents.Steps;
 
 /// <summary>
-/// Computes what applying a list of <see cref="HostStep"/> items would change on a host. This class has no side effects, so it is used to
-/// build plans, to apply changes and to detect drift.
+/// Computes what a list of steps would change on a host. It has no side effects, and is used to plan, to apply and to detect drift.
 /// </summary>
 internal static class StepComparer
 {
-    /// <summary>Compares installation steps with a host's current state, and returns what each step would change.</summary>
     /// <returns>One result per step, including the steps that change nothing.</returns>
     /// <exception cref="EtcdHostException"><c>HostPathTypeMismatch</c>: a path has the wrong type, such as a directory instead of a
     /// file.</exception>
@@ -54,8 +52,7 @@ internal static class StepComparer
         return Change(step, step.Path, owner, mode, found, difference);
     }
 
-    // Compares the desired state of a file or directory with its actual state on the host. A null sha256 means that the file's desired
-    // content has not been generated yet; the file on the host then always counts as different.
+    // A null sha256 means that the content is not generated yet. The file on the host then always counts as different.
     private static StepChange Compare(
         HostStep step, string desiredPath, string desiredOwner, int defaultMode, HostState state, string? sha256)
     {

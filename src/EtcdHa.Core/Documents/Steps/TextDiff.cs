@@ -7,8 +7,7 @@ namespace EtcdHa.Core.Documents.Steps;
 /// <summary>The unified diff of two short texts, with three lines of context. Values that look like secrets are hidden.</summary>
 internal static partial class TextDiff
 {
-    // The size limit for computing a diff. The size is the number of lines in the old text times the number of lines in the new text. A
-    // larger diff would be slow to compute and too long to be useful.
+    // The limit for old lines times new lines. A larger diff would be slow to compute and too long to be useful.
     private const int MaxLinePairs = 4_000_000;
 
     /// <summary>Returns the unified diff of two texts, without file headers. The diff is empty if the texts have the same lines.</summary>
@@ -31,8 +30,7 @@ internal static partial class TextDiff
     /// <summary>Returns the added and removed lines of a diff from <see cref="Unified"/>, with their signs.</summary>
     public static IEnumerable<string> ChangedLines(string diff) => diff.Split('\n').Where(line => line is ['+' or '-', ..]);
 
-    // Corrects the line number in a diff's hunk header when one of the texts is empty. The DiffPlex library writes line 1 in that case, but
-    // diff(1) and patch(1) use line 0.
+    // For an empty text, DiffPlex writes line 1 in the hunk header, but diff(1) and patch(1) use line 0.
     private static string Header(string line)
         => line.Replace("-1,0 ", "-0,0 ", StringComparison.Ordinal).Replace("+1,0 ", "+0,0 ", StringComparison.Ordinal);
 
@@ -43,9 +41,8 @@ internal static partial class TextDiff
         return text.EndsWith('\n') ? text[..^1] : text;
     }
 
-    // Hides secrets in one line of a file diff. A hand-written kubeadm configuration may contain join tokens and keys. A systemd drop-in
-    // may contain a proxy password, a secret environment variable or an HTTP header. The value of initialClusterToken stays visible,
-    // because it is not a secret.
+    // A kubeadm configuration may contain join tokens and keys. A drop-in may contain a proxy password, a secret variable or an HTTP
+    // header. initialClusterToken is not a secret, so it stays visible.
     private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
 
     [GeneratedRegex(

@@ -3,9 +3,8 @@ namespace EtcdHa.Core.Documents.Steps;
 /// <summary>Handles Unix paths on the hosts, regardless of the workstation's path separator.</summary>
 internal static class UnixPath
 {
-    /// <summary>Returns the parent directory of a path. The parent of a top-level path is <c>/</c>.</summary>
+    /// <summary>The parent of a top-level path is <c>/</c>.</summary>
     public static string Parent(string path) => path[..Math.Max(1, path.TrimEnd('/').LastIndexOf('/'))];
 
-    /// <summary>Joins a directory and a relative path.</summary>
     public static string Join(string directory, string relative) => directory.TrimEnd('/') + "/" + relative;
 }

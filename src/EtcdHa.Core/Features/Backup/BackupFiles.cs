@@ -57,8 +57,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public string PathOf(EtcdCompression compression) => SnapshotPath + SnapshotArchive.ExtensionOf(compression);
 
     /// <summary>
-    /// Returns the file paths for a new backup. The backup's name consists of the cluster name, the time and the etcd revision, as in
-    /// <c>prod-2026-12-23T041731Z-r1234</c>. If a backup with that name exists, a suffix such as <c>-2</c> is added.
+    /// Names a new backup, such as <c>prod-2026-12-23T041731Z-r1234</c>. A name that is taken gets a suffix such as <c>-2</c>.
     /// </summary>
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
@@ -89,10 +88,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))
             .Where(f => !File.Exists(Path.Combine(f, KeepMarker)))];
 
-    /// <summary>
-    /// Marks a temporary backup folder that holds a complete snapshot, so that <see cref="FindLeftovers"/> does not list the folder for
-    /// deletion.
-    /// </summary>
+    /// <summary>Hides a temporary folder that holds a complete snapshot from <see cref="FindLeftovers"/>.</summary>
     public static void Keep(string part)
     {
         try
@@ -101,19 +97,15 @@ internal sealed partial class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The marker file that protects the temporary backup folder from deletion could not be written. Ignore this error, because the
-            // caller is about to throw a more useful error that shows where the snapshot is.
+            // The caller is about to throw a more useful error, which shows where the snapshot is.
         }
     }
 
-    /// <summary>Returns the path of a temporary folder for a backup in progress.</summary>
     public static string NewTemporaryFolder(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
 
-    /// <summary>
-    /// Writes the files that accompany a snapshot: the backup record, the topology, the CA certificate and the manifests.
-    /// </summary>
+    /// <summary>Writes the files that accompany a snapshot.</summary>
     /// <param name="folder">The temporary folder, which is later renamed to <see cref="Folder"/>.</param>
-    /// <param name="ca">The CA certificate, or null if it could not be read from any host.</param>
+    /// <param name="ca">Null if the CA certificate could not be read from any host.</param>
     /// <param name="manifests">The manifest texts, by member name.</param>
     /// <exception cref="EtcdStagingException">A file cannot be written.</exception>
     public static void WriteMetadata(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
@@ -136,7 +128,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static EtcdBackup? Of(EtcdSnapshot snapshot)
         => new BackupFiles(snapshot.Path).Read() is { } backup && backup.Snapshot.Sha256 == snapshot.Sha256 ? backup : null;
 
-    /// <summary>Reads the backup's description from its files. Returns null if the snapshot or backup.json is missing.</summary>
+    /// <summary>Returns null if the snapshot or backup.json is missing.</summary>
     public EtcdBackup? Read()
     {
         string? path = Variants.FirstOrDefault(File.Exists);
@@ -180,8 +172,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
     }
 
     /// <summary>
-    /// Saves the SHA-256 hash of the encrypted snapshot in the backup's backup.json. The hash allows the encrypted snapshot to be verified
-    /// without the decryption key. Does nothing if the snapshot is not part of a backup.
+    /// Records the SHA-256 of the encrypted snapshot in backup.json, so that the file can be verified without the key. Does nothing if the
+    /// snapshot is not part of a backup.
     /// </summary>
     /// <exception cref="EtcdStagingException">backup.json cannot be written.</exception>
     public void RecordEncrypted(string encryptedPath)
@@ -193,8 +185,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     }
 
     /// <summary>
-    /// Checks that a backup's snapshot file is undamaged. An encrypted snapshot is compared with the SHA-256 hash that was saved when the
-    /// snapshot was encrypted. If no hash was saved, the check returns false.
+    /// Verifies the snapshot file. An encrypted file is compared with its recorded SHA-256, and is not intact if none was recorded.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static bool IsIntact(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path => backup.IsEncrypted
@@ -223,8 +214,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
     }
 
-    // Checks whether an encrypted snapshot file is longer than the unencrypted snapshot was. Encryption (CMS) always makes a file longer,
-    // so a file that fails this check is incomplete.
+    // CMS encryption always makes a file longer, so a file that is not longer is incomplete.
     private static bool CanHold(long encryptedLength, EtcdBackup backup) => encryptedLength > backup.Length;
 
     private static bool DeleteFolder(string folder)
@@ -268,7 +258,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         }
     }
 
-    /// <summary>Reads the saved topology. Returns null if the file is missing or invalid.</summary>
+    /// <summary>Returns null if the saved topology is missing or invalid.</summary>
     public EtcdTopology? ReadTopology()
     {
         try

@@ -3,12 +3,11 @@ using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>The retention policy, which decides which backups are kept.</summary>
+/// <summary>Decides which backups are kept.</summary>
 /// <param name="Last">The number of backups with the highest revisions to keep. At least one is always kept.</param>
-/// <param name="Hourly">The number of hourly backups to keep. An hourly backup is the newest backup of one hour. Hours without a backup are
-/// not counted.</param>
-/// <param name="Daily">The number of daily backups to keep. A daily backup is the newest backup of one day in UTC.</param>
-/// <param name="Weekly">The number of weekly backups to keep. A weekly backup is the newest backup of one ISO week in UTC.</param>
+/// <param name="Hourly">The number of hours whose newest backup is kept. Hours without a backup are not counted.</param>
+/// <param name="Daily">The same for days in UTC.</param>
+/// <param name="Weekly">The same for ISO weeks in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
     /// <summary>A backup from the future was taken with a wrong clock, so it is not the cluster's last backup.</summary>
@@ -25,7 +24,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     /// Returns the backups that the retention policy does not keep. The backups of each cluster ID are counted separately, and the intact
     /// one with the highest revision is always kept. All are kept if none is intact, or while the cluster has lost data.
     /// </summary>
-    /// <param name="isIntact">A function that checks whether a previously verified backup is still intact.</param>
+    /// <param name="isIntact">Checks whether a backup that was verified earlier is still intact.</param>
     /// <param name="warn">Receives a warning for each cluster that has lost data.</param>
     public IReadOnlyList<EtcdBackup> SelectForDeletion(
         IReadOnlyList<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact, Action<string> warn)
@@ -83,9 +82,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         bool IsReliable(EtcdBackup backup)
             => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
-        // Picks one backup to keep for each period (hour, day or week). If a period has several backups, this function picks the newest
-        // backup that still passes an integrity check. Without the check, a damaged backup could be kept while the intact backups of that
-        // period are deleted.
+        // Prefers the newest intact backup of each period. Otherwise a damaged backup could be kept while intact ones are deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
                 : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());

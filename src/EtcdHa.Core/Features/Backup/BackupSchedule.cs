@@ -14,12 +14,11 @@ internal sealed class BackupSchedule(ClusterContext context)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
 
-    // How long to wait for a host's backup status. It is short, so that a host that is down does not hold up the command.
+    // Short, so that a host that is down does not hold up the command.
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
-    /// <param name="queryLimit">A token that stops waiting for the hosts. A host that has not answered when this token is canceled gets the
-    /// status Unknown.</param>
+    /// <summary>Queries each host once for the status of its scheduled backups.</summary>
+    /// <param name="queryLimit">A host that has not answered when this token is canceled gets the state Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
         CancellationToken queryLimit = default)
@@ -56,8 +55,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Installs the backup timer on the hosts, and saves the backup schedule in the topology. Then starts the backup service once on each
-    /// host where something changed or a copy has failed, so that the user sees any failure immediately.
+    /// Installs the timers and records the schedule. Then runs the backup service on each host that changed or whose copy has failed, so
+    /// that the operator sees a failure at once.
     /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
@@ -93,10 +92,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }, cancellationToken);
 
     /// <summary>
-    /// Removes the backup timer and the backup script from the members' hosts. Existing backups are kept. The backup schedule is removed
-    /// from the topology only when no host has a backup timer left.
+    /// Removes the timers and the script, but no backup. The returned topology keeps its schedule until no host has a timer.
     /// </summary>
-    /// <returns>The updated topology.</returns>
     public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         var failures = new HostFailures(context.Events);
@@ -126,12 +123,9 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// If the topology has no backup schedule, reads the schedule from the backup timers on the hosts and adds it to the topology. Older
-    /// topologies did not record the schedule, although their hosts may have backup timers.
+    /// Adds the hosts' schedule to a topology that has none, because older topologies did not record it. A host that does not answer is
+    /// skipped. The topology is unchanged if no host has a schedule.
     /// </summary>
-    /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
-    /// <returns>The topology with the schedule added. The topology is unchanged if it already has a schedule, or if no host has a
-    /// schedule.</returns>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         if (current.BackupSchedule is not null)
@@ -147,12 +141,10 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Updates the hosts' backup timers after a membership change, because the time of each host's backup depends on the member list. Also
-    /// takes a backup if the newest backup is older than the backup interval. A failure on a host causes only a warning, because the
-    /// membership change has already succeeded.
+    /// Updates the timers after a membership change, because each host's backup time depends on the member list. A failure on a host is
+    /// only a warning, because the membership change has already succeeded.
     /// </summary>
-    /// <returns>The given topology. If the topology has no backup schedule but the hosts have one, returns a copy with the hosts' schedule
-    /// (see <see cref="AdoptAsync"/>).</returns>
+    /// <returns>The topology, with the hosts' schedule if it had none (see <see cref="AdoptAsync"/>).</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
@@ -163,8 +155,7 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Take a backup now if no remaining host has a recent backup. Only the etcd leader's host takes backups, so the recent backups may
-        // all be on a host that was just removed from the cluster.
+        // Only the leader's host takes backups, so all recent backups may be on a host that was just removed.
         using var queryLimit = new CancellationTokenSource(QueryTime);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -192,7 +183,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
         => TopologyStore.Update(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
 
-    // Installs the backup timer on the members' hosts. Returns the members on whose hosts anything was changed.
+    // Returns the members whose hosts were changed.
     private async Task<IReadOnlyList<EtcdMember>> InstallAsync(
         EtcdTopology current, IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
@@ -210,8 +201,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // Starts the systemd backup service now on the given members' hosts. The service runs first on the etcd leader's host, where it takes a
-    // backup. On the other hosts, the service then detects that a recent backup exists, and takes no further backup.
+    // The service runs first on the leader's host, which takes the backup. The other hosts then find a recent backup and take none.
     private async Task RunNowAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, RunEvents reported, CancellationToken cancellationToken)
     {
@@ -236,8 +226,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host, including the time of the host's latest backup. A backup that is dated more than an hour in
-    // the future was taken with a wrong clock. Such a backup counts as the latest only if the host has no other backup.
+    // A backup dated more than an hour ahead was taken with a wrong clock. It counts as the latest only if the host has no other.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

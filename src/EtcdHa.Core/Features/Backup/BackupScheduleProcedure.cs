@@ -31,8 +31,7 @@ internal sealed class BackupScheduleProcedure(
             };
         string summary = schedule is null ? $"Stop the scheduled backups of {Topology}" : Describe(schedule);
 
-        // Lock the reachable hosts, and continue even if they are a minority of the cluster. This is safe because changing the backup
-        // timers does not stop any etcd member.
+        // A minority of the hosts is enough, because changing the timers stops no member.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 

@@ -10,10 +10,7 @@ internal static class BackupTimerInstaller
 {
     private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Returns a read-only query that finds out which changes are needed to install the backup timer on a host. The query's result has one
-    /// entry per installation step. The last entry is for the systemd timer.
-    /// </summary>
+    /// <summary>Queries the changes that the host needs: one entry per step, with the timer last.</summary>
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         IReadOnlyList<HostStep> steps = BackupUnits.Steps(topology, member, schedule);
@@ -25,10 +22,7 @@ internal static class BackupTimerInstaller
         };
     }
 
-    /// <summary>
-    /// Installs the backup script and its systemd units on a host, and starts the backup timer. Only missing or outdated files are written.
-    /// This method does not take a backup.
-    /// </summary>
+    /// <summary>Writes the missing or outdated files, and starts the timer. Takes no backup.</summary>
     /// <returns>False if the host was already up to date.</returns>
     public static async Task<bool> InstallAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule, StepTools tools,

@@ -19,7 +19,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>
-/// Takes a backup of a running cluster: a verified snapshot, and the files needed to rebuild the cluster. Changes nothing on the hosts.
+/// Takes a backup of a running cluster: a verified snapshot, and the files needed to rebuild the cluster. Changes nothing on the hosts. The
+/// rest of this folder verifies and encrypts snapshots, applies the retention policy, and manages the hosts' scheduled backups.
 /// </summary>
 /// <param name="sources">The members from which the snapshot may be taken.</param>
 internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
@@ -110,9 +111,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip the host's backup if the workstation already has a copy of it. A copy has the same cluster ID, the same time, and the
-            // same or a higher etcd revision. The copy's revision can be higher because the revision of the host's backup comes from its
-            // file name, which is chosen before the snapshot is taken.
+            // Skip a backup that was already downloaded. The copy's revision can be higher, because the host's backup has its revision from
+            // its file name, which is chosen before the snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -150,8 +150,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Queries the state of the cluster. An unusable etcd client certificate causes only a warning, because downloading scheduled backups
-    // from the hosts does not require access to etcd.
+    // An unusable client certificate is only a warning, because a download needs no access to etcd.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -262,8 +261,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the snapshot file is not deleted, because
-    // there may be no chance to take another snapshot.
+    // If the move to the final path fails, the snapshot is kept, because there may be no chance to take another.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string name = SnapshotName + SnapshotArchive.ExtensionOf(backup.Snapshot.Compression);
@@ -283,9 +281,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Returns the members from which a snapshot can be taken, in order of preference. Healthy members come first, because they are up to
-    // date: each has just answered a linearizable read. Among the healthy members, the leader comes first, because it has the latest
-    // commits. A member that has kept data that the others have lost comes before all of them.
+    // A member that has kept data that the others have lost comes first. Healthy members follow, because each has just answered a
+    // linearizable read. Among them, the leader has the latest commits.
     private EtcdQuorumMember[] OrderSources(BackedUpCluster cluster)
     {
         ClusterView view = cluster.View;
@@ -344,9 +341,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                     await CheckAsync(cluster.HasKeptData(member) ? null : view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Take a new snapshot from the next member in two cases. The first case is a damaged snapshot. The second case is a
-                // snapshot whose data differs from the other members' data. That case requires three healthy members, including the next
-                // member, because fewer members cannot form a majority that shows which data is correct.
+                // Try the next member if the snapshot is damaged, or if its data differs from the others'. The second case needs three
+                // healthy members, because fewer cannot form a majority that shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
@@ -432,8 +428,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         Topology = context.Topology with { ClusterId = context.Topology.ClusterId ?? clusterId, ClusterUid = uid },
     };
 
-    // Reads the host files that a backup stores along with the snapshot, such as the members' manifests. An unreachable host causes only a
-    // warning, so that the backup is still taken.
+    // An unreachable host is only a warning, so that the backup is still taken.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         var found = new HostFiles();

@@ -50,10 +50,7 @@ internal static class EncryptedSnapshot
         new BackupFiles(path).RecordEncrypted(target);
     }
 
-    /// <summary>
-    /// Decrypts an etcd snapshot. A failure leaves no partial file behind. The decrypted snapshot is checked for damage, because the
-    /// encryption format (CMS) has no integrity check.
-    /// </summary>
+    /// <summary>Decrypts a snapshot, and verifies it because CMS has no integrity check. A failure leaves no partial file behind.</summary>
     /// <param name="target">The output file, which must not exist.</param>
     /// <param name="keyPath">The private key, in PEM.</param>
     /// <param name="passphrase">The passphrase of the key, or null if the key is not encrypted.</param>
@@ -123,7 +120,7 @@ internal static class EncryptedSnapshot
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {
-            // Do not include the PEM parser's message in the error text, because that message may quote part of the private key file.
+            // The PEM parser's message is left out, because it may quote part of the private key.
             throw new EtcdCertificateException(e, EtcdError.RecipientKeyInvalid, path, "the key is unreadable or the passphrase is wrong")
             {
                 Subject = path,
@@ -178,7 +175,7 @@ internal static class EncryptedSnapshot
 
     private sealed class Passphrase(SecureString? secret) : IPasswordFinder
     {
-        // Returning the passphrase as an unprotected char array is safe, because the caller (PemReader) clears the array after use.
+        // PemReader clears the array after use.
         public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
     }
 }

@@ -15,7 +15,6 @@ internal sealed class OpenSnapshot : IDisposable
     /// <summary>The uncompressed snapshot.</summary>
     public FileStream Content { get; }
 
-    /// <summary>Opens a snapshot file.</summary>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>; <c>SnapshotFormatUnsupported</c>: the file is encrypted, has
     /// another compression, or contains several snapshots; <c>SnapshotUnpackFailed</c>.</exception>
     public static OpenSnapshot Of(string path, CancellationToken cancellationToken)

@@ -5,24 +5,20 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>
-/// Saves an etcd snapshot in the staging folder as a precaution, before an operation makes a risky change to the cluster.
-/// </summary>
+/// <summary>Saves a snapshot in the staging folder before a risky change.</summary>
 internal static class SafetySnapshot
 {
-    /// <summary>Returns the plan entry that saves an etcd snapshot in the staging folder before a risky change.</summary>
-    /// <param name="apply">The function that runs when the plan entry is executed. It must call <see cref="SaveAsync"/> or
-    /// <see cref="SaveOrRefuseAsync"/>.</param>
+    /// <param name="apply">Must call <see cref="SaveAsync"/> or <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseAction apply) => new(id, "Save and verify a snapshot")
     {
         Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} snapshots are kept"),
         Apply = apply,
     };
 
-    /// <summary>Saves a snapshot of the cluster in the staging folder, and verifies the snapshot.</summary>
-    /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
+    /// <summary>Saves and verifies a snapshot.</summary>
+    /// <param name="without">A member that must not be the source; null to allow any member.</param>
     /// <param name="keep">The path of an earlier snapshot that must not be deleted to make room.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     public static async Task<EtcdSnapshot> SaveAsync(
         ClusterContext context, EtcdMember? without, CancellationToken cancellationToken, string? keep = null)
     {
@@ -51,10 +47,7 @@ internal static class SafetySnapshot
         return saved with { Path = path };
     }
 
-    /// <summary>
-    /// Saves an etcd snapshot in the staging folder before a risky change. If the snapshot cannot be saved, this method throws. The error
-    /// tells the operator that -SkipSnapshot makes the change without a snapshot.
-    /// </summary>
+    /// <summary>Saves a snapshot, and turns a failure into an error that mentions -SkipSnapshot.</summary>
     /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {

@@ -16,14 +16,13 @@ namespace EtcdHa.Core.Features.Backup;
 internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Keys);
 
 /// <summary>
-/// Tests a snapshot on a member's host. The test starts a temporary etcd from the snapshot, reads and writes an etcd key, and stops the
-/// temporary etcd. The member that runs on the host is not affected. The temporary etcd runs in a container of the member's image,
-/// without a network. It serves clients on a Unix socket that only root can access.
+/// Tests a snapshot on a member's host: starts a temporary etcd from it, reads and writes a key, and stops that etcd. The host's member is
+/// not affected. The temporary etcd runs in a container of the member's image without a network, and serves a Unix socket that only root
+/// can access.
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // The free disk space that a host needs to test a snapshot with a temporary etcd, in addition to the space for the snapshot's data. The
-    // write-ahead log uses 128 MB of this reserve. The rest stays free for other processes.
+    // The free space needed in addition to the snapshot's data. The write-ahead log uses 128 MB; the rest is left for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -32,7 +31,6 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     // The name needs no quoting in a shell script.
     private readonly string _folder = "/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
-    /// <summary>Uploads a snapshot to the host, and tests it by starting a temporary etcd from it.</summary>
     /// <param name="hasChecksum">Whether the snapshot file ends with the checksum that etcd's restore command expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>: the host has too little free disk space. <c>SnapshotBootFailed</c>: the
@@ -66,10 +64,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // Returns the script that creates a temporary directory for a snapshot test, with a link to the member's etcd program. The link gives
-    // the temporary etcd another process name, so that no command mistakes it for a member. The script runs before the slow upload, after
-    // which the process ID could belong to another program. If the workstation disconnects, the host deletes the directory after 15 minutes
-    // without a write. If the host reboots first, a later run of this script deletes the directory.
+    // Creates the temporary directory, with a link to the member's etcd program. The link gives the temporary etcd another process name, so
+    // that no command mistakes it for a member. The script runs before the slow upload, after which the process ID could belong to another
+    // program. The host deletes the directory after 15 minutes without a write; after a reboot, the next run of this script does.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}
@@ -90,9 +87,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
         """).ReplaceLineEndings("\n");
 
-    // Returns the script that starts a temporary etcd from the snapshot. The script shortens the election timeout, because a single member
-    // has no peers to wait for. The script waits for etcd's socket to exist before it connects, because a failed connection is retried only
-    // after a full second. The script avoids "etcdctl endpoint health", because that command fails if the snapshot contains an alarm.
+    // The script shortens the election timeout, because a single member has no peers to wait for. It waits for etcd's socket before it
+    // connects, because a failed connection is retried only after a second. It avoids "etcdctl endpoint health", which fails if the
+    // snapshot contains an alarm.
     private string BootScript(EtcdTools tools, bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         {{tools.Functions(_folder)}}
@@ -120,8 +117,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    // Deletes the temporary directory with the uploaded snapshot from the host, even after Ctrl+C. If the host is unreachable, a background
-    // job on the host deletes the directory later.
+    // Runs even after Ctrl+C. If the host is unreachable, its background job deletes the directory later.
     private async Task RemoveAsync()
     {
         try

@@ -26,7 +26,7 @@ internal static class SnapshotDownload
             file => health.SaveSnapshotAsync(topology, member, file, progress, cancellationToken),
             part =>
             {
-                // Read the downloaded snapshot back from disk, so that the checksum is verified against the bytes that were actually saved.
+                // Read the file back, so that the checksum is verified against the bytes on disk.
                 using FileStream file = File.OpenRead(part);
                 saved = SnapshotReader.Read(file, path, cancellationToken);
                 return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.ChecksumMismatch) ? Task.CompletedTask

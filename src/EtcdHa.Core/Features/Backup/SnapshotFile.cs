@@ -7,7 +7,6 @@ internal static class SnapshotFile
 {
     /// <summary>Writes a snapshot to a temporary file, checks that file, and then renames it to its final path.</summary>
     /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
-    /// <param name="write">Writes the content to the stream.</param>
     /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>, <c>SnapshotRenameFailed</c>.</exception>
     public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
@@ -51,10 +50,7 @@ internal static class SnapshotFile
         }
     }
 
-    /// <summary>
-    /// Creates the error that reports that a complete snapshot file could not be moved from its temporary path to its final path. The
-    /// error's Subject property holds the temporary path.
-    /// </summary>
+    /// <summary>The error for a complete snapshot that could not be moved to its final path. Its Subject is the temporary path.</summary>
     public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
         => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));
 }

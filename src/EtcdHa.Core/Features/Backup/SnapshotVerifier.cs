@@ -19,9 +19,8 @@ internal static class SnapshotVerifier
     }
 
     /// <summary>Compares a snapshot's data with the data that each healthy member had at the snapshot's revision.</summary>
-    /// <param name="snapshot">The path and metadata of the snapshot file.</param>
     /// <param name="warn">Receives a warning if some members, but fewer than half, have data that differs from the snapshot.</param>
-    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>: the snapshot file cannot be read.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
     public static async Task<EtcdSnapshot> CompareAsync(
         IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -46,10 +45,9 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Query each member for the hash of its data at the snapshot's revision. Each member also reports the compaction revision from
-        // which its hash starts (-1 if there was no compaction). Ignore a hash that starts before the snapshot's last compaction, because
-        // the snapshot no longer contains that older history. A member can report such a hash just after it has compacted its history up to
-        // the snapshot's revision.
+        // Each hash comes with the compaction revision at which it starts (-1 without a compaction). Ignore a hash that starts before the
+        // snapshot's last compaction, because the snapshot lacks that history. A member can report such a hash just after it has compacted
+        // up to the snapshot's revision.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -74,12 +72,8 @@ internal static class SnapshotVerifier
         };
     }
 
-    /// <summary>
-    /// Tests a snapshot by starting a temporary etcd from it on a member's host. Checks the data that the temporary etcd serves, and then
-    /// stops that etcd.
-    /// </summary>
-    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>: the snapshot file cannot be read. <c>SnapshotAuthEnabled</c>: the
-    /// snapshot was saved with etcd authentication enabled.</exception>
+    /// <summary>Starts a temporary etcd from a snapshot on a member's host, and checks the data that it serves.</summary>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>, <c>SnapshotAuthEnabled</c>.</exception>
     /// <exception cref="EtcdHostException">The test failed on the host. See <see cref="SnapshotBoot.RunAsync"/>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
     public static async Task<EtcdSnapshotBoot> BootAsync(
@@ -107,15 +101,13 @@ internal static class SnapshotVerifier
             Revision = booted.Hash.LatestRevision,
             Keys = booted.Keys,
             DataHash = booted.Hash.Hash,
-            // For a snapshot without any keys, expect revision 1, because an etcd that has never stored a key reports revision 1.
             HasSameData = booted.Hash.LatestRevision == RevisionOf(snapshot) && booted.Keys == snapshot.Keys
                 && booted.Hash.Hash == HashOf(snapshot, booted.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
     }
 
-    // Computes the hash of a snapshot's data in the same way as a running etcd. etcd's hash depends on the revision of its last compaction,
-    // so the caller passes that revision in compactRevision. The value -1 means that etcd has never compacted its history.
+    // etcd's hash depends on the revision of its last compaction, which is -1 if it has never compacted.
     private static uint? HashOf(EtcdSnapshot snapshot, long compactRevision, CancellationToken cancellationToken)
     {
         if (Math.Max(compactRevision, 0) == (snapshot.CompactRevision ?? 0))
@@ -127,7 +119,6 @@ internal static class SnapshotVerifier
         return new KeyHistory(file.Content, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Hash(compactRevision);
     }
 
-    // Returns the etcd revision of a snapshot, which is at least 1. An etcd without keys is at revision 1, and in a request to etcd,
-    // revision 0 would mean "the latest revision".
+    // An etcd without keys is at revision 1, and revision 0 in a request would mean "the latest revision".
     private static long RevisionOf(EtcdSnapshot snapshot) => Math.Max(1, Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0));
 }

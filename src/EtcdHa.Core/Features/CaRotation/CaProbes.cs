@@ -6,15 +6,11 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Tests which CAs a member trusts during a CA rotation. This class connects to the member's client and peer ports with two temporary
-/// client certificates, one from the old CA and one from the new CA. These certificates are valid for one hour and are never copied to a
-/// host. They have no SANs, because etcd's peer port rejects a certificate with SANs unless one SAN matches the connection's source
-/// address.
+/// Tests which CAs a member trusts, with a temporary client certificate from each CA. The certificates are valid for one hour and are never
+/// copied to a host. They have no SANs, because etcd's peer port rejects a certificate with SANs unless one matches the source address.
 /// </summary>
-/// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the
-/// staging folder.</param>
-/// <param name="outgoingCaClient">Credentials signed by the CA that the rotation removes, or null if that CA's key is not in the staging
-/// folder.</param>
+/// <param name="targetCaClient">Signed by the CA that remains; null if its key is not in the staging folder.</param>
+/// <param name="outgoingCaClient">Signed by the CA that is removed; null if its key is not in the staging folder.</param>
 internal sealed class CaProbes(
     ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient) : IDisposable
 {
@@ -22,8 +18,7 @@ internal sealed class CaProbes(
 
     public bool HasBothCas => targetCaClient is not null && outgoingCaClient is not null;
 
-    /// <summary>Tests whether a member's client and peer ports accept certificates from the old CA and from the new CA.</summary>
-    /// <returns>One result per port and CA. A CA whose private key is not available is not tested.</returns>
+    /// <summary>Returns one result per port (client and peer) and CA. A CA whose private key is not available is not tested.</summary>
     /// <exception cref="EtcdConnectionException">A port does not answer, or presents an untrusted certificate.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -66,7 +61,7 @@ internal sealed class CaProbes(
         }
         catch (EtcdConnectionException)
         {
-            // The direct connection from the workstation failed. Try to reach the port from the member's own host, through SSH.
+            // Reach the port from the member's own host instead, through SSH.
             await using ISshTransport host = await hosts.ConnectAsync(member, limit);
             return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url, host.ConnectAsync), client, limit);
         }

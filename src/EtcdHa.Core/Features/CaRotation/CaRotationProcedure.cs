@@ -5,9 +5,9 @@ using static EtcdHa.EtcdCaRotationPhase;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Replaces the CA of a running cluster without an outage. First, the members are made to trust both the old and the new CA. Next, their
-/// certificates are reissued by the new CA. Finally, the old CA is removed. A rollback does the same with the two CAs swapped. This class
-/// defines the order of the actions, and <see cref="CaRotator"/> performs them.
+/// Replaces the CA of a running cluster without an outage. The members first trust both CAs, then get certificates from the new CA, and
+/// finally stop trusting the old CA. A rollback does the same with the CAs swapped, so this folder calls the CA that remains the target CA,
+/// and the other the outgoing CA. This class orders the phases, and <see cref="CaRotator"/> has their actions.
 /// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
 {
@@ -21,7 +21,6 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>Returns the phases of the CA rotation that have to run, given how far the rotation has progressed.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -92,20 +91,16 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // Refuse to continue the CA rotation while unknown clients are connected to etcd, because those clients could lose access. A
-            // rollback skips this check. A rollback first makes the members trust both the old and the new CA, so the unknown clients keep
-            // their access.
+            // Unknown clients could lose access. In a rollback they keep it, because the members first trust both CAs.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA certificate to the control plane hosts a second time. The first copy, at the start of the CA
-        // rotation, did not reach any control plane host that was added to the topology later.
+        // The first copy did not reach control plane hosts that were added to the topology later.
         CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. In a rollback, the old CA
-        // will sign. A rollback therefore skips this restart if the old CA was never removed, because the API servers still trust it.
+        // The API servers must trust the CA that is about to sign. In a rollback they still do, unless the old CA was removed.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
@@ -146,15 +141,13 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // If the CA that is being replaced has expired, restart the API servers so that they load its replacement. After an interrupted CA
-        // rotation, the running API servers may still trust only the expired CA.
+        // After an interrupted rotation, the running API servers may still trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),
     ];
 
-    // Returns the actions that replace an expired CA. All members get the new CA at the same time instead of one by one. This causes no
-    // additional outage, because members with an expired CA already reject all clients.
+    // All members get the new CA at once. This causes no additional outage, because with an expired CA they already reject all clients.
     private Phase[] ReplaceExpiredCa(RotationState state) =>
     [
         new("replace-certificates", "Give every member the new CA and new certificates")

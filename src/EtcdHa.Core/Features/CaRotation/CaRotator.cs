@@ -13,16 +13,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Performs the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. A step
-/// finds out what is already done by reading the staging folder and by testing which CAs the members trust.
+/// The actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done, which it finds by reading the staging
+/// folder and by testing which CAs the members trust.
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
-    // How long to wait for the cluster to become healthy before a CA rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // The timeout for verifying which CAs a healthy member trusts during a CA rotation. The member must accept a client certificate from
-    // each CA that it should trust, and reject a client certificate from each CA that it should not trust.
+    // How long to retry the test of which CAs a healthy member trusts.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -38,7 +36,6 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public string OldKeyPath => _oldKey.Path;
 
-    /// <summary>Inspects the staging folder and the hosts, and returns the current state of the CA rotation.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -47,8 +44,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // A CA rotation has three stages, which must run in order. RotationOrder.Of throws if the -Phase parameter requests a stage out of
-        // order. Check this first, before connecting to any control plane host.
+        // Throws if -Phase is out of order. Check this before connecting to any control plane host.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -79,7 +75,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         };
     }
 
-    /// <summary>Waits up to 30 seconds for the cluster to be healthy, for example after an election. Throws if a problem remains.</summary>
+    /// <summary>Waits for the cluster to be healthy, for example after an election. Throws if a problem remains.</summary>
     public async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
@@ -90,10 +86,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>
-    /// Checks that the CA can be replaced. Throws if a host trusts a CA that EtcdHa does not know, or if the CA rotation would be unable to
-    /// reissue a member's certificates.
-    /// </summary>
+    /// <summary>Throws if a host trusts an unknown CA, or if a member's certificates could not be reissued.</summary>
     public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (!state.IsLockedOut)
@@ -108,15 +101,12 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Throws if etcd has clients that EtcdHa does not know, because continuing the CA rotation would lock them out.</summary>
+    /// <summary>The rotation would lock out unknown clients.</summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
-    /// <summary>
-    /// Checks that the CA rotation can safely start reissuing certificates. The key of the signing CA must be available. The members must
-    /// trust both the old and the new CA. No etcd client that is unknown to EtcdHa may be connected, because that client would lose access.
-    /// </summary>
+    /// <summary>Requires the key of the signing CA, members that trust both CAs, and no unknown client.</summary>
     /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -125,9 +115,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // Check for etcd clients that are unknown to EtcdHa, because they would lose access to etcd when the CA changes. Skip this check
-        // during a rollback of the CA rotation if the members still trust the old CA. In that case, the unknown clients keep their access,
-        // because their certificates come from the old CA.
+        // Unknown clients have certificates from the old CA, so they keep their access in a rollback unless that CA was removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -140,10 +128,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>
-    /// Checks that the members can safely stop trusting the CA that a CA rotation replaces. All members must already use certificates from
-    /// the replacement CA. In addition, no client that is unknown to EtcdHa may be connected to etcd.
-    /// </summary>
+    /// <summary>Requires that all members use certificates from the target CA, and that no unknown client is connected.</summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -155,10 +140,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>
-    /// Copies the current CA certificate from the hosts to the staging folder. The CA's private key is not copied, because the CA can be
-    /// replaced without it.
-    /// </summary>
+    /// <summary>Copies the CA certificate from the hosts to the staging folder. The rotation does not need the CA's key.</summary>
     public async Task FetchCaAsync(CancellationToken cancellationToken)
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -188,12 +170,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Installs the CA certificates that the members must trust at the given stage of the CA rotation. Then restarts each member, because
-    /// etcd reads its CA file only at startup. If an earlier, interrupted command already restarted a member, that member is not restarted
-    /// again.
+    /// Places the CA file for the rotation phase, and restarts each member, because etcd reads that file only at startup. Skips a member
+    /// that an interrupted run has already restarted.
     /// </summary>
-    /// <param name="areCutOff">Whether the members currently reject all clients. If true, all members are restarted at the same
-    /// time.</param>
+    /// <param name="areCutOff">Whether the members reject all clients. If so, they are all restarted at once.</param>
     public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
@@ -232,8 +212,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Copies the CA certificates and the API server's client certificate to each control plane host. Then verifies that each of these
-    /// hosts can query every member.
+    /// Copies the CA file and the API server's client certificate to each control plane host, and verifies that the host can query every
+    /// member.
     /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -247,19 +227,14 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>
-    /// Copies the CA files that are needed in the given phase of a CA rotation to the members' hosts. Does not restart etcd.
-    /// </summary>
+    /// <summary>Places the CA files of the rotation phase on the members' hosts. Does not restart etcd.</summary>
     public Task PlaceCaAsync(EtcdCaRotationPhase phase, CancellationToken cancellationToken)
     {
         Enter(phase);
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    /// <summary>
-    /// Reissues the members' certificates during a CA rotation, so that they are signed by the CA that the cluster is switching to. Then
-    /// verifies every member.
-    /// </summary>
+    /// <summary>Reissues the members' certificates with the target CA, and verifies every member.</summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
@@ -288,8 +263,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Replaces an expired CA on the hosts, together with all certificates that the expired CA signed. This method does not verify the new
-    /// certificates, because verification is possible only after the members have restarted.
+    /// Replaces an expired CA and all its certificates on the hosts. They can be verified only after the members have restarted.
     /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
@@ -306,8 +280,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Delete the CA rotation's files from the staging folder only as the last step. Without these files, a repeated command would start
-        // a new rotation instead of finishing the interrupted one.
+        // This must be last. Without the staged files, a second run would start a new rotation instead of finishing this one.
         await DeleteStagedFiles();
     }
 
@@ -368,16 +341,14 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Treat every IP address that is connected to etcd's client port as an etcd client, unless it is the member's own
-                    // address. The other members are not counted as clients, because they connect to the peer port.
+                    // The other members do not appear here, because they connect to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // Check whether a Kubernetes API server process runs on the member's host. Such an API server is an etcd client too. The
-                // loop above misses it, because the loop ignores connections that come from the member's own IP address.
+                // An API server on the member's host is a client too, but the loop above ignores connections from the member's own address.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -397,8 +368,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         ];
     }
 
-    // Throws if the staging folder lacks the key of the CA that must sign the certificates. If a host has a copy of that key, reports the
-    // copy's path, but never downloads the key.
+    // Throws if the staging folder lacks the signing CA's key. Reports a copy on a host, but never downloads it.
     private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback && !_rotation.HasOldKey)
@@ -436,9 +406,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns the certificates that the CA rotation must still replace, grouped by member name. A certificate must be replaced if it was
-    // not signed by the CA that the cluster is switching to. It must also be replaced if the running etcd presents a certificate that
-    // differs from the certificate file.
+    // Returns, by member name, the certificates that the target CA did not sign, or that etcd does not present yet.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
@@ -457,7 +425,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     private RotationVerifier Verifier(EtcdCaRotationPhase phase) => new(context, phase, _rotation);
 
-    // Reports each member's CA rotation result, in the order in which the topology lists the members.
+    // Reports in the order of the topology.
     private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 

@@ -22,20 +22,14 @@ internal static class ClientConnections
         $"sed -n 's/^ *[0-9]*: {ends} 01 .*/{name}|\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || :",
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);
 
-    /// <summary>
-    /// Returns the workstation's IP addresses. They identify EtcdHa's own connections among the clients of an etcd member.
-    /// </summary>
+    /// <summary>These addresses identify EtcdHa's own connections among a member's clients.</summary>
     public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
     /// <summary>
-    /// Returns the IP addresses of unexpected etcd clients. A client is unexpected if its address is not in <paramref name="known"/> and is
-    /// not a loopback address.
+    /// Returns the clients that are neither in <paramref name="known"/> nor on a loopback address, each with the names of the members that
+    /// it is connected to.
     /// </summary>
-    /// <param name="seen">The address of each connected client, with the name of the member that the client is connected to.</param>
-    /// <param name="known">The expected client addresses: those of the members, the control plane hosts and the workstation, and any
-    /// additional addresses that the operator specified.</param>
-    /// <returns>Each unexpected address, with the names of the members that it is connected to.</returns>
     public static IReadOnlyList<(IPAddress Address, IReadOnlyList<string> Members)> Unknown(
         IEnumerable<(string Member, IPAddress Address)> seen, IReadOnlySet<IPAddress> known) =>
     [

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Manages the backup copy of the old CA's private key during a CA rotation. The copy is made on the host that stores the CA key. That host
-/// may be the only place where the old key exists, so the copy is kept for as long as the rotation can be rolled back.
+/// A copy of the old CA's key on the host that stores that key. The host may be the only place where the key exists, so the copy is kept as
+/// long as the rotation can be rolled back.
 /// </summary>
 internal sealed class OldCaKey(EtcdTopology topology)
 {

@@ -4,10 +4,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>
-/// Restarts and verifies the Kubernetes API servers during a CA rotation. The restart is needed because an API server reads the etcd CA
-/// file only when it starts.
-/// </summary>
+/// <summary>Restarts and verifies the API servers during a CA rotation, because they read the etcd CA file only at startup.</summary>
 /// <param name="hosts">The control plane hosts, which must already have been inspected.</param>
 internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, ClusterContext context)
 {
@@ -45,8 +42,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
     }
 
     /// <summary>
-    /// Restarts each API server that is not running, or that was started before the etcd CA file last changed. Then verifies all API
-    /// servers. If an earlier, interrupted command already restarted an API server, that API server is not restarted again.
+    /// Restarts each API server that is not running, or that started before the CA file last changed. Then verifies all of them.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>, and the errors of
     /// <see cref="ApiServerHost.RestartAsync"/>.</exception>

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>Reads and writes the CA files on the hosts during a CA rotation.</summary>
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
-    /// <summary>The path, on a member's host, of the file with the CA certificates that etcd trusts.</summary>
+    /// <summary>The file with the CAs that etcd trusts.</summary>
     public string MemberCaPath { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>The path of the CA file that an API server uses to verify the members.</summary>
@@ -23,8 +23,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks whether the CA that a CA rotation replaces has expired, according to the host's clock. If the rotation has not started yet,
-    /// checks whether all certificates in the host's etcd CA file have expired.
+    /// Checks by the host's clock whether the outgoing CA has expired. Before the rotation has begun, checks all CAs in the host's file.
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -38,8 +37,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Checks that a host's CA file contains only CA certificates that the staging folder also has. A CA rotation would remove any other CA
-    /// from the file, which would lock out the clients whose certificates that CA signed.
+    /// Checks that the staging folder has every CA in a host's CA file. The rotation would remove any other CA, and lock out its clients.
     /// </summary>
     public async Task<bool> TrustsOnlyKnownCasAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
@@ -49,9 +47,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Compares the CA certificate and CA key on a member's host with the copies in the staging folder. If the topology sets caKeyHost, the
-    /// CA key is compared only on the host of that member. If caKeyHost is not set, the CA key is compared on every host that already has a
-    /// CA key.
+    /// Compares the host's CA certificate and key with the staged ones. The key is compared only on the caKeyHost or, if the topology has
+    /// none, on every host that already has a key.
     /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)
@@ -69,10 +66,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return (state, StepComparer.Compare([.. desired], state));
     }
 
-    /// <summary>
-    /// Copies the CA files from the staging folder to a member's host if the host's copies differ. A running etcd reads the new files only
-    /// after a restart.
-    /// </summary>
+    /// <summary>Places the staged CA files that differ. etcd reads them only after a restart.</summary>
     public async Task<EtcdStepResult[]> PlaceAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
         (HostState state, IReadOnlyList<StepChange> changes) = await CompareAsync(member, session, cancellationToken);

@@ -5,10 +5,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The operator's options for a CA rotation.</summary>
 internal sealed record RotationRequest
 {
-    /// <summary>
-    /// Whether the operator specified -Undo to roll back the CA rotation. A rollback reissues the certificates with the old CA and removes
-    /// the new CA.
-    /// </summary>
+    /// <summary>-Undo: reissue the certificates with the old CA, and remove the new CA.</summary>
     public bool IsRollback { get; init; }
 
     public EtcdCaRotationPhase Phase { get; init; } = EtcdCaRotationPhase.All;
@@ -18,9 +15,6 @@ internal sealed record RotationRequest
     /// <summary>The algorithm of the new CA's key, or null to use the topology's algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
-    /// <summary>
-    /// The IP addresses that the operator passed to -KnownClient. They identify etcd clients that the operator will switch to the new CA
-    /// manually.
-    /// </summary>
+    /// <summary>-KnownClient: the clients that the operator will switch to the new CA manually.</summary>
     public IReadOnlyCollection<IPAddress> KnownClients { get; init; } = [];
 }

@@ -5,9 +5,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The progress of a CA rotation, according to the staging folder and the hosts.</summary>
 internal sealed record RotationState
 {
-    /// <summary>
-    /// The most recently started phase of the CA rotation (TrustBoth, Reissue or RemoveOldCa); null if no rotation is in progress.
-    /// </summary>
+    /// <summary>The rotation phase that was started last; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? Begun { get; init; }
 
     /// <summary>Whether the only remaining task of the CA rotation is to delete the old CA's files from the staging folder.</summary>
@@ -22,7 +20,6 @@ internal sealed record RotationState
     /// <summary>Whether the old CA may already have been removed from a host.</summary>
     public bool WasOldCaRemoved { get; init; }
 
-    /// <summary>Whether the CA that is being replaced has expired.</summary>
     public bool IsOutgoingExpired { get; init; }
 
     /// <summary>Whether the members reject all clients because their CA has expired.</summary>

@@ -6,25 +6,15 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>
-/// Verifies that every member trusts the correct CAs after each stage of a CA rotation. To do so, this class connects to each member with
-/// client certificates from the old CA and from the new CA.
-/// </summary>
+/// <summary>Verifies that a member trusts the CAs that it should trust after a rotation phase.</summary>
 internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation) : IDisposable
 {
     private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
 
-    /// <summary>
-    /// Whether the private keys of both the old and the new CA are available. Testing whether a member trusts a CA requires that CA's
-    /// private key.
-    /// </summary>
+    /// <summary>Testing whether a member trusts a CA requires that CA's private key.</summary>
     public bool CanProbeBothCas => _probes.HasBothCas;
 
-    /// <summary>
-    /// Tests once, without retrying, whether a member trusts the correct CAs for the current stage of a CA rotation. The test connects to
-    /// the member with one client certificate from the old CA and one from the new CA.
-    /// </summary>
-    /// <returns>The results of the test connections, and a description of the failure. The description is null on success.</returns>
+    /// <summary>Tests a member once. The description of the failure is null on success.</summary>
     public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
@@ -40,7 +30,6 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         }
     }
 
-    /// <summary>Waits until test connections show that a member trusts the correct CAs for the current stage of a CA rotation.</summary>
     /// <param name="time">How long to retry before the verification fails.</param>
     /// <exception cref="EtcdClusterException"><c>CaVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
@@ -52,13 +41,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns true if a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation.
-    // The correct behavior depends on the last completed stage of the rotation:
-    // - After TrustBoth, the member must accept certificates from both the old CA and the new CA.
-    // - After Reissue, the member must accept certificates from the new CA. Certificates from the old CA are not checked.
-    // - After RemoveOldCa, the member must accept certificates from the new CA and reject certificates from the old CA.
-    // In a rollback, the two CAs swap roles. A rollback can start before the member has ever trusted the new CA,
-    // which is why only one CA is checked after Reissue.
+    // After Reissue, only the target CA is checked, because a rollback can start before the member has ever trusted the new CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
@@ -66,9 +49,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // Creates the TLS clients that test which CAs the members trust during a CA rotation. After the members' certificates have been
-    // reissued, the clients accept a server certificate only from the CA that the rotation switches to. A successful connection therefore
-    // also confirms that the member uses a certificate from that CA.
+    // From Reissue on, the clients trust only the target CA, so a connection also confirms that the member has a certificate from it.
     private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

@@ -9,19 +9,14 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>Inspects the certificate files on one host, and the certificates that etcd on that host presents in TLS handshakes.</summary>
-/// <param name="limit">A cancellation token that stops the inspection. Certificates that were found before the cancellation are still
-/// reported.</param>
+/// <param name="limit">Stops the inspection. Certificates that were found before are still reported.</param>
 internal sealed class CertificateInspector(ISshConnector connector, CertificateReview review, OperationLog log, CancellationToken limit)
 {
     /// <summary>
-    /// Reports a member's certificates from two sources: the files on its host, and TLS handshakes with its etcd ports. If one source is
-    /// unreachable, the certificates from the other source are still reported.
+    /// Reports a member's certificates from its files and from TLS handshakes. If one source is unreachable, the other is still reported.
     /// </summary>
-    /// <param name="place">A template for the status object of each reported certificate. The template holds the values that all these
-    /// certificates share, such as the member.</param>
-    /// <param name="host">A function that returns the SSH target of the member's host.</param>
-    /// <param name="directFirst">Whether to first try connecting to the etcd ports directly. If false, the ports are reached only through
-    /// SSH.</param>
+    /// <param name="place">A template with the values that all reported certificates share, such as the member.</param>
+    /// <param name="directFirst">Whether to try a direct connection to the etcd ports before SSH.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task InspectMemberAsync(
         EtcdCertificateStatus place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdCertificateStatus> found)
@@ -45,7 +40,7 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
         }
     }
 
-    /// <summary>Reports the status of the certificate files on a control plane host that the API server uses to connect to etcd.</summary>
+    /// <summary>Reports the files on a control plane host that the API server uses to connect to etcd.</summary>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task InspectApiServerAsync(EtcdCertificateStatus place, ResolvedSshTarget target, Action<EtcdCertificateStatus> found)
     {

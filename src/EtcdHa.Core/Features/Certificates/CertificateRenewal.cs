@@ -16,18 +16,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>
-/// Renews the leaf certificates of running members. No restart is needed, because etcd rereads its certificate files for each connection.
-/// This class creates new keys and certificates in the staging folder and copies them to the member's host. It then verifies that the
-/// member presents the new certificates. If the staging folder held no member keys before the renewal, <see cref="Dispose"/> deletes the
-/// new keys from the staging folder.
+/// Renews the leaf certificates of running members: issues them in the staging folder, copies them to the host, and verifies that the
+/// member presents them. No restart is needed, because etcd rereads its certificate files for each connection.
 /// </summary>
 internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
-    // The timeout for verifying a member's renewed certificates. Within this time, the member must present its new certificate, and the
-    // other members must accept its new peer certificate. Otherwise the renewal fails.
+    // Within this time, the member must present its new certificate, and the other members must accept its new peer certificate.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
 
-    // The timeout for one network request during a certificate renewal. It includes the time for an SSH login.
+    // For one request, including an SSH login.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly string[] Serving = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
@@ -35,13 +32,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys were removed from the staging folder before this certificate renewal started. One member without
-    // keys is enough to make the value true. The reason is that an interrupted renewal may have left the other members' keys in the folder.
+    // One member without keys is enough, because an interrupted renewal may have left the other members' keys in the staging folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
-    /// Whether this certificate renewal uses a changed topology, for example one with additional SANs. If true, the renewal also saves the
-    /// changed topology in the staging folder, and updates the kubeadm configuration on the hosts.
+    /// Whether the topology has changed, for example by new SANs. The renewal then also stages it, and updates the hosts' kubeadm
+    /// configuration.
     /// </summary>
     public bool IsTopologyNew { get; init; }
 
@@ -49,11 +45,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
 
-    /// <summary>
-    /// Inspects the members and their hosts before a certificate renewal, and throws if the renewal cannot succeed. Changes nothing.
-    /// </summary>
-    /// <param name="names">The certificates to consider for renewal. Each name is kubeadm's file name without the extension, such as
-    /// <c>etcd/server</c>.</param>
+    /// <summary>Inspects the members, and throws if the renewal cannot succeed.</summary>
+    /// <param name="names">kubeadm's file names without the extension, such as <c>etcd/server</c>.</param>
     /// <param name="within">If set, a certificate is selected for renewal only if it is invalid or expires within this time.</param>
     /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
     /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
@@ -78,9 +71,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return [.. members.Select(m => found[m.Name])];
     }
 
-    /// <summary>
-    /// Renews the certificates of the given members, one member at a time. Stops at the first member whose renewal fails.
-    /// </summary>
+    /// <summary>Renews one member at a time, and stops at the first failure.</summary>
     /// <param name="renewed">Called for each renewed certificate after the certificate has been verified.</param>
     /// <exception cref="HostsFailedException">A member's renewal failed. The failure and the skipped members have already been
     /// reported.</exception>
@@ -109,10 +100,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    /// <summary>
-    /// Creates private keys and certificate signing requests for a member whose certificates are signed by an external CA. Existing
-    /// requests that have not been signed yet are kept.
-    /// </summary>
+    /// <summary>Creates keys and signing requests for an external CA. Requests that have not been signed yet are kept.</summary>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
@@ -123,11 +111,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Renews one member's certificates, and verifies that the renewal worked. The method waits until the member presents its new
-    /// certificates and accepts connections with the renewed client certificate. It also waits until every member that was healthy before
-    /// the renewal is healthy again.
+    /// Renews one member's certificates. Waits until the member presents them and accepts the renewed client certificate, and until every
+    /// member that was healthy before is healthy again.
     /// </summary>
-    /// <returns>One result per renewed certificate.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process on the member's port does not use the renewed
     /// certificate files.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
@@ -163,28 +149,21 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         {
             context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
-            // The old certificates may have made etcd crash repeatedly. Clear the kubelet's CrashLoopBackOff delay, so that etcd starts
-            // sooner with the new certificates.
+            // The old certificates may have put etcd into CrashLoopBackOff, which would delay its start.
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
         return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
     }
 
-    /// <summary>
-    /// Replaces one member's certificates, without verifying that etcd uses the new certificates. Use this method for a member that rejects
-    /// all clients until it is restarted, because verification is impossible before that restart.
-    /// </summary>
+    /// <summary>Replaces the certificates without verification, for a member that rejects all clients until it is restarted.</summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         await IssueAsync(renewal, cancellationToken);
         await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
-    /// <summary>
-    /// If the staging folder had no member private keys before the certificate renewal, deletes the renewed keys from the staging folder. A
-    /// member's keys are deleted only if they have been copied to the member's host.
-    /// </summary>
+    /// <summary>If the staging folder had no member keys before, deletes the renewed keys that have been copied to their hosts.</summary>
     public void Dispose()
     {
         foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
@@ -268,16 +247,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
 
-    // Checks whether newly signed certificates from an external CA are ready to be installed for a member. The staging folder must have all
-    // of the member's certificates, and they must be valid. In addition, at least one of them must be newer than the certificate on the
-    // member's host.
+    // Certificates from an external CA are ready if all are staged and valid, and at least one is newer than the host's.
     private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // Checks whether a member's certificate in the staging folder is newer than the one on the member's host. The two certificates must
-    // differ, and the host's certificate must not have a later start date. The host can have the later certificate if someone renewed it
-    // from another workstation.
+    // The host can have the later certificate if someone renewed it from another workstation.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -303,9 +278,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Throws unless the other members accept a member's new peer certificate. Existing peer connections stay open after a certificate
-    // change, so a rejected certificate would otherwise go unnoticed until etcd restarts. The test connections start on the member's host,
-    // because etcd also checks the source IP address of a peer connection.
+    // Open peer connections survive a certificate change, so a rejected certificate would go unnoticed until etcd restarts. The test
+    // connections start on the member's host, because etcd also checks a peer's source address.
     private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.PeerName;
@@ -328,7 +302,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
     }
 
-    // Checks whether another member rejects the given peer certificate. Returns false if that member is unreachable.
+    // False if the other member is unreachable.
     private async Task<bool> IsRefusedAsync(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
@@ -362,8 +336,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Throws if a source IP address of the member's peer connections is missing from the SANs of its peer certificate. etcd rejects a peer
-    // connection from such an address (listener_tls.go).
+    // etcd rejects a peer connection whose source address is not among the SANs of the peer certificate (listener_tls.go).
     private void RequireSourceAddressesInSans(EtcdMember member, IReadOnlyList<string> sources)
     {
         CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
@@ -390,10 +363,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the member's healthcheck-client
-    // certificate was just renewed, that certificate is used. If it was not renewed, it may have expired, so this method issues a temporary
-    // client certificate instead. If a temporary certificate cannot be issued, the method falls back to the existing healthcheck-client
-    // certificate.
+    // A healthcheck-client certificate that was not renewed may have expired, so a temporary certificate is preferred to it.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -403,8 +373,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // Installs a member's renewed private keys and certificates on the member's host. Each key is installed before its certificate. A
-    // single script renames all the files to their final paths, so that the installation is not interrupted between two files.
+    // Each key is installed before its certificate. One script renames all files, so that nothing interrupts it between two of them.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
@@ -438,9 +407,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // Decide whether the member should be able to answer requests after its certificates have been renewed. A member whose server
-        // certificate has expired cannot answer any request. Expect an answer only if the renewal included the server certificate, or if
-        // the member was already answering before the renewal.
+        // A member whose server certificate has expired cannot answer. Expect an answer only if that certificate was renewed, or if the
+        // member answered before.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

@@ -7,13 +7,10 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns one status object for each certificate file on a member's host, and one for each certificate that the member presented in a
-    /// TLS handshake. If a presented certificate differs from its file, the file's status object reports the mismatch.
+    /// Returns one status per certificate file and one per presented certificate. A mismatch is reported on the file's status.
     /// </summary>
-    /// <param name="place">A template for the returned status objects. It holds the values that are the same for all of the member's
-    /// certificates.</param>
-    /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
-    /// <param name="shown">The certificates that the member's ports presented.</param>
+    /// <param name="place">A template with the values that all statuses share.</param>
+    /// <param name="files">Null if the host could not be inspected.</param>
     public static IEnumerable<EtcdCertificateStatus> Join(
         EtcdCertificateStatus place, ObservedCertificates? files, IReadOnlyList<PresentedCertificate> shown, CertificateReview review)
     {
@@ -35,8 +32,7 @@ internal static class MemberCertificates
         }
     }
 
-    // Adds a finding if a port serves a certificate that differs from the certificate file. etcd rereads its certificate files for each
-    // connection, so a difference means that etcd uses a different file.
+    // etcd rereads its certificate files for each connection, so a difference means that it uses another file.
     private static EtcdCertificateStatus Compared(EtcdCertificateStatus file, EtcdCertificateStatus? served)
         => served?.Sha256 is null ? file : file with
         {

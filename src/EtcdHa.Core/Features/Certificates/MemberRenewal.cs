@@ -5,15 +5,10 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <summary>The observed state of a member whose certificates are to be renewed.</summary>
 /// <param name="Names">The certificates to renew, as file names without an extension. Empty if no certificate needs renewal.</param>
 /// <param name="Files">The current certificates on the host, one per file.</param>
-/// <param name="IsEtcdRunning">Whether etcd is running on the host. A running etcd must present the new certificates after the
-/// renewal.</param>
+/// <param name="IsEtcdRunning">A running etcd must present the new certificates after the renewal.</param>
 internal sealed record MemberRenewal(
     EtcdMember Member, IReadOnlyList<string> Names, IReadOnlyList<EtcdCertificateStatus> Files, bool IsEtcdRunning)
 {
-    /// <summary>
-    /// Whether the member's new certificates are signed by the CA in the staging folder, were imported from an external CA, or must still
-    /// be requested from an external CA.
-    /// </summary>
     public RenewalSource Source { get; init; }
 
     /// <summary>Whether only the peer port is open. etcd opens the client port after it has joined a quorum for the first time.</summary>
@@ -33,9 +28,6 @@ internal enum RenewalSource
     /// <summary>An external CA signed the certificates, and they were imported into the staging folder.</summary>
     Imported,
 
-    /// <summary>
-    /// The new certificates must come from an external CA, which has not signed them yet. EtcdHa can therefore only create the private keys
-    /// and the certificate signing requests.
-    /// </summary>
+    /// <summary>An external CA has yet to sign the certificates, so only keys and signing requests can be created.</summary>
     Requests,
 }

@@ -14,10 +14,7 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <c>etcd/server</c>.</param>
 internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
 {
-    /// <summary>
-    /// If set, only certificates that are invalid or that expire within this time span are renewed. If null, certificates are renewed
-    /// regardless of when they expire.
-    /// </summary>
+    /// <summary>Renew only certificates that are invalid or expire within this time; null to renew regardless of expiry.</summary>
     public TimeSpan? Within { get; init; }
 
     public IReadOnlyList<string> AddedSans { get; init; } = [];
@@ -29,9 +26,6 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
 
     public EtcdMember[] MembersOf(EtcdTopology topology) => [.. topology.Members.Where(m => Members.Any(chosen => chosen.Name == m.Name))];
 
-    /// <summary>
-    /// Returns a copy of the topology that includes the key algorithm and the additional SANs that the operator requested for the renewal.
-    /// </summary>
     public EtcdTopology ApplyTo(EtcdTopology topology)
     {
         topology = KeyAlgorithm is { } algorithm ? topology.WithKeyAlgorithm(algorithm) : topology;
@@ -56,11 +50,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     private readonly CertificateRenewal _renewal;
     private readonly ControlPlaneHosts _controlPlane;
 
-    /// <summary>
-    /// Creates the operation that renews certificates. Throws if the request specifies a key algorithm but does not renew all certificates
-    /// of all members.
-    /// </summary>
-    /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmIsClusterWide</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmIsClusterWide</c>: a new key algorithm requires the renewal of all
+    /// certificates of all members.</exception>
     public RenewalProcedure(ClusterContext context, RenewalRequest request)
         : base(context)
     {
@@ -95,8 +86,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         MemberRenewal[] signed = [.. state.Members.Except(requested)];
         return new($"Renew certificates of {Topology} without a restart",
         [
-            // Save the new SANs and key algorithm in the topology. The next renewal reads both from the topology, and would otherwise go
-            // back to the old values.
+            // Otherwise the next renewal would go back to the topology's old values.
             new Phase("update-topology", "Record the new SANs and key algorithm in the topology")
             {
                 Pending =
@@ -178,8 +168,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             + "signing requests, import the certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
     }
 
-    // Renews the API server's etcd client certificate on each control plane host. A failure on one host does not stop the renewal on the
-    // other hosts.
+    // A failure on one host does not stop the others.
     private async Task RenewControlPlaneAsync(IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
     {
         foreach (ControlPlaneHost host in hosts)

@@ -14,12 +14,7 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <param name="directFirst">Whether to try a direct connection first. If false, only SSH is used.</param>
 internal sealed class ServedCertificates(ISshConnector connector, bool directFirst)
 {
-    /// <summary>
-    /// Reads the certificates that a member presents on its client port and its peer port. If a port fails or times out, the result for
-    /// that port contains the error message.
-    /// </summary>
-    /// <param name="host">Resolves the SSH target of the member's host.</param>
-    /// <param name="limit">Cancels the wait for the ports to respond.</param>
+    /// <summary>Returns a result for the client port and one for the peer port. A failure or timeout is reported in the result.</summary>
     public async Task<IReadOnlyList<PresentedCertificate>> ReadAsync(
         EtcdTopology topology, EtcdMember member, Func<ResolvedSshTarget> host, CancellationToken limit)
         => await Task.WhenAll(

@@ -11,13 +11,12 @@ internal static class ApiServerHealth
     private const int MaxBodyLength = 16 << 10;
     private const int MaxFailedChecks = 5;
 
-    /// <summary>Checks whether an API server is ready, by requesting its /readyz endpoint.</summary>
-    /// <param name="connect">Opens an SSH connection to the API server's host. The API server's certificate is not validated, because the
-    /// request is sent from the API server's own host.</param>
-    /// <param name="unauthorized">Called if the API server rejects the anonymous request with HTTP 401. The API server's readiness is then
-    /// unknown.</param>
-    /// <returns>The reason why the API server is not ready. Null if the API server is ready or responds with HTTP 401. A response with HTTP
-    /// 403 counts as not ready, because an API server returns 403 just after it has started.</returns>
+    /// <summary>
+    /// Returns why the API server is not ready; null if it is ready or answers HTTP 401. HTTP 403 counts as not ready, because an API
+    /// server returns it just after it has started.
+    /// </summary>
+    /// <param name="connect">Connects to the API server's host. The request starts there, so the certificate is not validated.</param>
+    /// <param name="unauthorized">Called on HTTP 401, which leaves the readiness unknown.</param>
     public static async Task<string?> ProblemAsync(
         Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
     {

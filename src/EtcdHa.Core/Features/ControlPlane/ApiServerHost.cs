@@ -11,9 +11,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Restarts the API server of one control plane host, and verifies that the API server becomes ready. For the restart, this class
-/// atomically replaces the API server's manifest, and the kubelet then starts a new pod. Because the replacement is atomic, the host still
-/// has a manifest if the workstation crashes. The new pod does not inherit the old pod's CrashLoopBackOff delay.
+/// Restarts the API server of one control plane host by replacing its manifest, and waits until it is ready. The replacement is atomic, so
+/// the host keeps a manifest if the workstation crashes. The new pod does not inherit the old pod's CrashLoopBackOff delay.
 /// </summary>
 /// <param name="connect">Opens another connection to the host, for the readiness check.</param>
 /// <param name="timeout">How long to wait for the API server to become ready.</param>
@@ -21,8 +20,7 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
-    // How long to wait for the kubelet to start the new API server pod after a manifest change. A kubelet normally starts the new pod
-    // within a few seconds after the old pod has exited.
+    // A kubelet normally starts the new pod within a few seconds after the old pod has exited.
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
 
@@ -32,22 +30,17 @@ internal sealed class ApiServerHost(
 
     public string HostName => session.HostName;
 
-    /// <summary>The state of the API server on this host. <see cref="InspectAsync"/> reads the state and updates this property.</summary>
+    /// <summary>The result of the last <see cref="InspectAsync"/>.</summary>
     public HostApiServer Found
     {
         get => _found ?? throw new InvalidOperationException($"{HostName} has not been inspected.");
         set => _found = value;
     }
 
-    /// <summary>
-    /// Whether the host has an API server manifest or a running API server. False, for example, if <c>kubeadm init</c> has not run on the
-    /// host yet.
-    /// </summary>
+    /// <summary>False if the host has neither a manifest nor a running API server, for example before <c>kubeadm init</c>.</summary>
     public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
 
-    /// <summary>
-    /// The reason why the API server cannot be restarted by changing its static pod manifest; null if such a restart is possible.
-    /// </summary>
+    /// <summary>Why a change of the manifest cannot restart the API server; null if it can.</summary>
     public string? RestartObstacle => Found.Manifest is null ? $"the API server is not a static pod in {HostApiServer.Path}"
         : Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null
             ? $"{HostApiServer.Path} is not a regular file in kubeadm's format"
@@ -71,7 +64,6 @@ internal sealed class ApiServerHost(
         }
     }
 
-    /// <summary>Throws if the API server cannot be restarted by changing its manifest.</summary>
     /// <exception cref="EtcdHostException"><c>ApiServerManualRestartRequired</c>.</exception>
     public void RequireRestartable()
     {
@@ -95,11 +87,10 @@ internal sealed class ApiServerHost(
     }
 
     /// <summary>
-    /// Waits until the API server is ready and uses the expected etcd endpoints. The expected endpoints are the ones that
-    /// <see cref="InspectAsync"/> last read from the API server's manifest.
+    /// Waits until the API server is ready and uses the etcd endpoints that <see cref="InspectAsync"/> last read from its manifest.
     /// </summary>
-    /// <param name="old">The API server processes from before the restart. The method also waits for these processes to exit.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>: the API server did not become ready in time.</exception>
+    /// <param name="old">The processes from before the restart, which must exit.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>.</exception>
     public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
         if (await WaitAsync(Found.Manifest!.Servers, old, cancellationToken) is { } why)
@@ -111,9 +102,8 @@ internal sealed class ApiServerHost(
     public EtcdHostException RestartTimeout(string why)
         => new(EtcdError.ApiServerRestartTimeout, HostName, timeout.TotalSeconds, why) { Subject = HostName };
 
-    /// <summary>Replaces the API server's static pod manifest on the host.</summary>
-    /// <param name="keepsCopy">Whether to keep a copy of the old manifest. The copy is stored outside the manifests directory, because the
-    /// kubelet runs every manifest in that directory.</param>
+    /// <param name="keepsCopy">Whether to keep the old manifest. The copy is outside the manifests directory, where the kubelet would run
+    /// it.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerManifestChanged</c>.</exception>
     public async Task<EtcdStepResult[]> ReplaceManifestAsync(string old, string text, bool keepsCopy, CancellationToken cancellationToken)
     {
@@ -136,11 +126,10 @@ internal sealed class ApiServerHost(
     }
 
     /// <summary>
-    /// Waits until the API server is ready and uses the given etcd endpoints. If the kubelet does not start the API server, this method
-    /// restarts the kubelet, at most once.
+    /// Waits until the API server is ready and uses the given endpoints. Restarts the kubelet once if it does not start the API server.
     /// </summary>
-    /// <param name="old">The API server processes from before the restart. The method also waits for these processes to exit.</param>
-    /// <returns>Null if the API server is ready; otherwise the reason why it was not ready at the timeout.</returns>
+    /// <param name="old">The processes from before the restart, which must exit.</param>
+    /// <returns>Null if the API server is ready; otherwise why it was not ready at the timeout.</returns>
     public async Task<string?> WaitAsync(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
@@ -177,9 +166,8 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // Restarts the kubelet to unblock a new API server pod that does not start. A kubelet that has never reached an API server does not
-    // delete the old pod, so the new pod waits forever. The restart makes the kubelet forget the old pod and that pod's CrashLoopBackOff
-    // delay.
+    // A kubelet that has never reached an API server does not delete the old pod, so the new pod waits forever. A restart makes the kubelet
+    // forget the old pod and its CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
@@ -191,8 +179,7 @@ internal sealed class ApiServerHost(
         }
         catch (EtcdHaException e)
         {
-            // Report the failed kubelet restart as a warning instead of throwing. The caller can then keep waiting for the API server, and
-            // can still roll back its change.
+            // Only a warning, so that the caller can keep waiting and can still roll back its change.
             log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
         }
     }

@@ -7,7 +7,7 @@ internal interface IApiServer
 {
     string HostName { get; }
 
-    /// <summary>Checks whether the API server is ready. Returns null if the SSH login to its host fails.</summary>
+    /// <summary>Returns null if the SSH login to the host fails.</summary>
     Task<bool?> IsReadyAsync(CancellationToken cancellationToken);
 }
 
@@ -20,19 +20,15 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
 
     private bool IsSingle => servers.Count == 1;
 
-    /// <summary>
-    /// A warning that restarting the only API server causes an outage. It is appended to the prompt that asks the operator to confirm the
-    /// restart. Empty if there are several API servers.
-    /// </summary>
+    /// <summary>A warning for the confirmation prompt if there is only one API server; otherwise empty.</summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if no other
-    /// API server is ready. If a restart breaks an API server that was ready, the remaining API servers are skipped. If an API server was
-    /// not ready even before its restart, a failed restart is recorded and the method continues.
+    /// Restarts the API servers one at a time, starting with those that are not ready, and even if no other is ready. A failure stops the
+    /// remaining restarts only if that API server was ready before.
     /// </summary>
-    /// <param name="restart">A callback that restarts one API server. It throws if the API server is not ready after the restart.</param>
+    /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
     /// <returns>The restarts that failed.</returns>
     public static async Task<IReadOnlyList<(string Host, EtcdHaException Error)>> RestartAllAsync<T>(
         IReadOnlyList<T> chosen, Func<T, Task> restart, CancellationToken cancellationToken)
@@ -41,7 +37,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         List<(string, EtcdHaException)> failures = [];
         foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
         {
-            // Check again whether this API server is ready. It may have become ready while the previous API servers were restarting.
+            // It may have become ready while the previous API servers were restarting.
             bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             try
             {

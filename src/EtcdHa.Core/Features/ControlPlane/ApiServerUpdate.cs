@@ -8,13 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Configures the API server on one control plane host to use the topology's etcd members. First, every member is queried from that host
-/// with the API server's client certificate. The API server's manifest is replaced only if all members accept the certificate. If the API
-/// server does not become ready again, its old manifest is restored.
+/// Points one API server at the topology's members. The manifest is replaced only if all members accept the API server's client certificate
+/// from that host. If the API server does not become ready again, its old manifest is restored.
 /// </summary>
-/// <param name="client">The object that copies the API server's client certificate to the control plane host. It also provides the SSH
-/// session to that host.</param>
-/// <param name="server">The API server on that host.</param>
 internal sealed class ApiServerUpdate(
     EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer
 {
@@ -42,7 +38,6 @@ internal sealed class ApiServerUpdate(
     /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
 
-    /// <summary>Inspects the API server and its etcd client files on the control plane host. Changes nothing.</summary>
     /// <param name="mayBeOthers">Whether to accept an API server whose etcd endpoints include none of the topology's members.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>,
     /// <c>ApiServerUsesOtherEtcd</c>, <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
@@ -75,32 +70,24 @@ internal sealed class ApiServerUpdate(
 
     public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
-    /// <summary>
-    /// Checks that the API server can use the etcd members, by querying each member from the control plane host with the API server's
-    /// client certificate. Changes nothing.
-    /// </summary>
+    /// <summary>Queries each member from the control plane host with the API server's client certificate. Changes nothing.</summary>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // Require every etcd member to accept a test connection with the API server's client certificate. If EtcdHa only restarts the API
-        // server and keeps its etcd endpoints, require just one healthy member. Such restarts follow an etcd restore, when a failed member
-        // may still be down.
+        // A plain restart needs only one healthy member, because it follows a restore, when a failed member may still be down.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;
     }
 
     /// <summary>
-    /// Updates an API server's manifest and its etcd client certificate files, if they are outdated. Then waits until the API server is
-    /// ready.
+    /// Updates the manifest and the client certificate files if they are outdated, and waits until the API server is ready.
     /// </summary>
-    /// <param name="member">The etcd member whose apiserver-etcd-client certificate is copied to the API server's host. The staging folder
-    /// has one such certificate per member.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a test connection from the API server's host to an etcd
-    /// member failed, and nothing was changed. Other error IDs: <c>ApiServerManifestChanged</c>,
+    /// <param name="member">The member whose apiserver-etcd-client certificate is copied.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c> (nothing was changed), <c>ApiServerManifestChanged</c>,
     /// <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {

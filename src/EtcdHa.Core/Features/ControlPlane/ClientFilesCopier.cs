@@ -12,11 +12,9 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal static class ClientFilesCopier
 {
     /// <summary>
-    /// Copies the API server's etcd client files (CA certificate, client certificate and private key) to a control plane host. A file that
-    /// already has the desired content, owner and mode is not rewritten.
+    /// Copies the CA certificate, the client certificate and its key. A file with the desired content, owner and mode is not rewritten.
     /// </summary>
-    /// <param name="replaceCa">Whether to replace the host's etcd CA certificate if it differs from the CA certificate being
-    /// copied.</param>
+    /// <param name="replaceCa">Whether to replace a different etcd CA on the host.</param>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
     /// etcd cluster.</exception>
     public static async Task<EtcdClientFiles> CopyAsync(
@@ -43,8 +41,7 @@ internal static class ClientFilesCopier
         };
     }
 
-    /// <summary>Copies the API server's etcd client files to a control plane host.</summary>
-    /// <param name="files">The files to copy. The CA certificate must be first.</param>
+    /// <param name="files">The CA certificate must be first.</param>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA.</exception>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceCa,
@@ -58,10 +55,8 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the etcd client certificate on the control plane host is newer than the one in the staging folder, because the staging
-    // folder is then outdated. This separate check is needed because EtcdHa's general check for an outdated staging folder inspects only
-    // the etcd hosts. The staging folder holds one such client certificate per member. If the host's certificate is identical to any of
-    // them, this method does not throw.
+    // A newer client certificate on the host means that the staging folder is outdated, unless it is the staged certificate of another
+    // member. The general check for an outdated staging folder inspects only the etcd hosts.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

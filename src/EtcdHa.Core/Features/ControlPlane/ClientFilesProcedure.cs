@@ -12,8 +12,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Copies the etcd CA certificate and the API server's etcd client certificate to control plane hosts. The result for each host is added to
-/// the Details property of the EtcdOperation that the cmdlet returns.
+/// Copies the etcd CA certificate and the API server's client certificate to control plane hosts, and reports one detail per host.
 /// </summary>
 /// <param name="member">The member whose apiserver-etcd-client certificate is copied. Each member has its own.</param>
 /// <param name="given">The control plane hosts, or null to use the topology's hosts.</param>
@@ -25,9 +24,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 
     private byte[]? _keyFromHost;
 
-    /// <summary>
-    /// Whether to overwrite the etcd CA certificate on a control plane host if it differs from the CA certificate in the staging folder.
-    /// </summary>
+    /// <summary>Whether to overwrite a host's etcd CA certificate that differs from the staged one.</summary>
     public bool ReplacesCa { get; init; }
 
     private IReadOnlyList<EtcdSshTarget> Hosts => given ?? Topology.ControlPlaneHosts();
@@ -91,8 +88,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 async (_, _) => results[i] = await CopyAsync(host, target, token), token);
         });
 
-        // The cmdlet returns one result for each control plane host. Give all results the same topology, so that the next cmdlet in the
-        // pipeline treats them as one cluster.
+        // All results get the same topology, so that the next cmdlet in the pipeline treats them as one cluster.
         EtcdTopology before = Topology;
         Topology = With(Topology, Hosts);
         if (Topology.BackupSchedule?.Copy is not null && Topology != before)
@@ -115,8 +111,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
             session, Topology, Read(), directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);
 
-        // Add each control plane host to the topology as soon as its files are copied. The host is then listed even if the command is
-        // interrupted later.
+        // Record the host at once, so that it is listed even if the command is interrupted later.
         lock (_recording)
         {
             TopologyStore.Update(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
@@ -131,12 +126,11 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // Control plane hosts that the operator passed as a cmdlet parameter replace their entries in the topology. If the operator passed
-        // no hosts, keep the existing entries, because rewriting an entry would lose any relative paths in its SSH settings.
+        // Hosts from the cmdlet's parameter replace their entries. Otherwise the entries are kept, because rewriting one would lose the
+        // relative paths in its SSH settings.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 
-    // Reads the client certificate and key from the staging folder. They are read again for each host, so that the private key does not
-    // stay in memory.
+    // Read again for each host, so that the private key does not stay in memory.
     private StagedClient Read() => StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow(), _keyFromHost);
 }

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// Renews the API server's etcd client certificate on one control plane host. Then tests the new certificate by connecting from that host
 /// to every member. The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
-/// <param name="session">The SSH session to the control plane host. The session must allow changes to the host.</param>
+/// <param name="session">A session to the control plane host that allows changes.</param>
 /// <param name="fromThere">Checks the members' health over connections that start on the control plane host.</param>
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
@@ -28,16 +28,12 @@ internal sealed class ClientRenewal(
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
     /// <summary>
-    /// Checks whether the API server's etcd client certificate needs renewal, because it is invalid or expires within the given time. Call
-    /// <see cref="ObserveAsync"/> first.
+    /// Checks whether the certificate is invalid or expires within the given time. Call <see cref="ObserveAsync"/> first.
     /// </summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
-    /// <summary>Inspects the API server's etcd client certificate files on the control plane host. Changes nothing.</summary>
-    /// <param name="mustBeOurs">Whether to require that the API server reads its etcd certificates from the files that EtcdHa
-    /// renews.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>: <paramref name="mustBeOurs"/> is true, and the API
-    /// server reads its etcd certificates from files that EtcdHa does not renew.</exception>
+    /// <param name="mustBeOurs">Whether the API server must read its etcd certificates from the files that EtcdHa renews.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
         var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
@@ -52,18 +48,11 @@ internal sealed class ClientRenewal(
             : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
     }
 
-    /// <summary>
-    /// Copies the API server's etcd client certificate from the staging folder to the control plane host. Then tests the certificate by
-    /// using it to connect to every member.
-    /// </summary>
-    /// <param name="member">The member whose apiserver-etcd-client certificate is copied. The staging folder has one such certificate per
-    /// member, and an API server can use any of them. If the certificate's private key is not in the staging folder, this method issues a
-    /// new certificate instead.</param>
-    /// <param name="replaceCa">Whether to also replace the control plane host's etcd CA certificate if it differs from the cluster's
-    /// CA.</param>
-    /// <returns>The renewed certificate, and the health check result of every member.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the control plane host's etcd CA differs from the cluster's CA, so the
-    /// API server might be using another etcd cluster.</exception>
+    /// <summary>Copies the certificate of <see cref="ClientOf"/> to the host, and checks every member's health with it.</summary>
+    /// <param name="member">Each member has an apiserver-etcd-client certificate, and an API server can use any of them.</param>
+    /// <param name="replaceCa">Whether to replace a different etcd CA on the host.</param>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
+    /// etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
         EtcdMember member, CancellationToken cancellationToken, bool replaceCa = false)
     {
@@ -95,34 +84,23 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the API server's etcd client certificate, its private key and the CA file to the control plane host. Files that are already
-    /// up to date on the host are skipped. If the staging folder lacks the client's private key and the host's current client certificate
-    /// is still valid, the host keeps that certificate, and only the CA file is copied.
+    /// Copies the CA file, the client certificate and its key, unless they are up to date. If the key is not staged and the host's
+    /// certificate is valid, only the CA file is copied.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the control plane host's etcd CA differs from the cluster's CA, so the
-    /// API server might be using another etcd cluster.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // If the staging folder lacks the private key of the etcd client certificate, and the control plane host already has a valid client
-        // certificate, keep the host's certificate. In that case, copy only the CA file. The copy fails if the host already has a different
-        // etcd CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
             cancellationToken);
     }
 
-    /// <summary>
-    /// Returns a member's apiserver-etcd-client certificate from the staging folder. If the staging folder does not have that certificate's
-    /// private key, issues and returns a new client certificate for the control plane host.
-    /// </summary>
+    /// <summary>Returns the member's staged apiserver-etcd-client certificate, or issues a new one if its key is not staged.</summary>
     public StagedClient ClientOf(EtcdMember member)
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);
 
-    /// <summary>
-    /// Connects from the control plane host to every member with the given client certificate, and checks each member's health. The
-    /// certificate does not need to be installed on the control plane host.
-    /// </summary>
+    /// <summary>Checks each member's health from the control plane host. The client certificate need not be installed there.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
         using EtcdClientCredentials credentials = CredentialsOf(client);
@@ -131,7 +109,6 @@ internal sealed class ClientRenewal(
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];
     }
 
-    /// <summary>Throws if the health check with the API server's client certificate failed for any member.</summary>
     /// <exception cref="EtcdClusterException"><c>ClientVerificationFailed</c>.</exception>
     public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
     {

@@ -15,9 +15,8 @@ internal static class ClientSteps
     }
 
     /// <summary>
-    /// Returns the steps that write certificates and a private key to a control plane host. The API server uses these files to connect to
-    /// etcd. The files are owned by root. The private key gets mode 0600, and the certificates get mode 0644. The modes of existing
-    /// directories are not changed, because kubeadm manages those directories.
+    /// The files belong to root, with mode 0600 for the key and 0644 for the certificates. Existing directories keep their modes, because
+    /// kubeadm manages them.
     /// </summary>
     public static IReadOnlyList<HostStep> Files(string certificatesDirectory, IReadOnlyList<StagedFile> files) =>
     [

@@ -6,8 +6,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>A control plane host with an open SSH connection.</summary>
-/// <param name="Member">The etcd member whose client certificate is copied to this control plane host. If the control plane host also runs
-/// etcd, this is the member on that same host.</param>
+/// <param name="Member">The member whose client certificate this host gets. If the host runs etcd, this is its own member.</param>
 internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
 {
     public HostSession Session => ApiServer.Session;
@@ -16,16 +15,15 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
 }
 
 /// <summary>
-/// Holds the SSH connections to the control plane hosts while a cmdlet runs. Each connection is opened when it is first needed. This class
-/// is not thread-safe.
+/// The control plane hosts of one command, each connected on first use. Not thread-safe. Through them, this folder manages the Kubernetes
+/// side of a cluster: the API servers' client certificates and etcd endpoints, their restarts, and kubeadm's configuration.
 /// </summary>
-/// <param name="clientMember">The etcd member whose client certificate is copied to control plane hosts that do not run etcd themselves. If
-/// null, the topology's first member is used.</param>
+/// <param name="clientMember">The member whose client certificate is copied to hosts that do not run etcd; null for the first
+/// member.</param>
 internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
 {
     private readonly Dictionary<EtcdSshTarget, ControlPlaneHost> _open = [];
 
-    /// <summary>Returns the SSH connection to a control plane host, and connects if necessary.</summary>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public async Task<ControlPlaneHost> OpenAsync(EtcdSshTarget host, CancellationToken cancellationToken)
     {

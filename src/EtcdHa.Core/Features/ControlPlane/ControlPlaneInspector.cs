@@ -8,8 +8,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <summary>Reads the etcd endpoints that are configured on a control plane host, and compares them with the topology's members.</summary>
 internal static class ControlPlaneInspector
 {
-    // The script that looks up the IP addresses of an API server's etcd endpoints, so that each endpoint can be matched to a member. The
-    // lookup is needed because an endpoint may be a DNS name, or 127.0.0.1 for a member on the API server's own host.
+    // Resolves the endpoints, because an endpoint may be a DNS name, or 127.0.0.1 for a member on the API server's own host.
     private const string Script = """
         addresses_of() {
             for address in $(getent ahosts "$1" 2>/dev/null | cut -d' ' -f1 | sort -u); do

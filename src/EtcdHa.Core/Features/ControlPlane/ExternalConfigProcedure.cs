@@ -4,11 +4,8 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>
-/// The state of a Kubernetes control plane's API servers and kubeadm configuration, as observed before EtcdHa updates their etcd endpoints.
-/// </summary>
-/// <param name="Servers">For each API server, the etcd member whose apiserver-etcd-client certificate is copied to the API server's host.
-/// The staging folder has one such certificate per member.</param>
+/// <summary>The API servers and kubeadm's configuration before their etcd endpoints are updated.</summary>
+/// <param name="Servers">For each API server, the member whose apiserver-etcd-client certificate it gets.</param>
 /// <param name="Kubeadm">The ClusterConfiguration in the kubeadm-config ConfigMap; null if no control plane host can read it.</param>
 internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
 
@@ -87,8 +84,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         return new(servers, kubeadm);
     }
 
-    // Locks the control plane hosts in the order of their names. Without a fixed order, two concurrent commands could each lock some of the
-    // hosts and block each other.
+    // Without a fixed order, two concurrent commands could each lock some of the hosts and block each other.
     private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
     {
         foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))
@@ -101,8 +97,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     {
         Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
 
-        // Inspect this API server's host again just before updating it. The API servers are updated one at a time, so minutes may have
-        // passed since the host was inspected to create the plan.
+        // The API servers are updated one at a time, so minutes may have passed since the plan was made.
         await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
         Context.Events.Detail(await server.RunAsync(member, cancellationToken));
     }

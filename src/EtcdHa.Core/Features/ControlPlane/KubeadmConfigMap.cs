@@ -24,10 +24,7 @@ internal sealed class KubeadmConfigMap
 
     private KubeadmConfigMap(JsonNode found) => _object = found;
 
-    /// <summary>
-    /// The query that reads the kubeadm-config ConfigMap with kubectl on a control plane host. The query's result is null if the ConfigMap
-    /// cannot be read.
-    /// </summary>
+    /// <summary>The result is null if the ConfigMap cannot be read.</summary>
     public static HostQuery<KubeadmConfigMap?> Query { get; } = new(
         $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
         answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
@@ -68,8 +65,8 @@ internal sealed class KubeadmConfigMap
     }
 
     /// <summary>
-    /// Replaces the ClusterConfiguration in the kubeadm-config ConfigMap atomically, and returns whether the write succeeded. The
-    /// Kubernetes API server rejects the write if the ConfigMap has changed since EtcdHa read it.
+    /// Replaces the ClusterConfiguration atomically. Returns false if the write fails, as it does if the ConfigMap has changed since it was
+    /// read.
     /// </summary>
     public async Task<bool> WriteAsync(HostSession session, string text, CancellationToken cancellationToken)
     {

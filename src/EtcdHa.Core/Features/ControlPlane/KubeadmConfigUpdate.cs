@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the client URLs of the topology's members. kubeadm generates the API
 /// server's manifest from this configuration when a control plane node joins or is upgraded.
 /// </summary>
-/// <param name="session">The SSH session to a control plane host. The session must not be read-only.</param>
+/// <param name="session">A session to a control plane host that allows changes.</param>
 internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, HostSession session, KubeadmConfigMap found)
 {
     private IReadOnlyList<string> _old = [];
@@ -17,7 +17,6 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
     /// <summary>Whether the etcd endpoints in kubeadm's ClusterConfiguration differ from the members' client URLs.</summary>
     public bool IsDue => _desired != found.Text;
 
-    /// <summary>Compares the etcd endpoints in kubeadm's ClusterConfiguration with the topology's members. Changes nothing.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
@@ -33,10 +32,8 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
         }
     }
 
-    /// <summary>
-    /// Updates the etcd endpoints in the kubeadm-config ConfigMap if they are outdated, and reads the ConfigMap back to verify the change.
-    /// </summary>
-    /// <returns>A description of the update, or null if the ConfigMap could not be written and is unchanged.</returns>
+    /// <summary>Updates outdated endpoints, and reads the ConfigMap back to verify the change.</summary>
+    /// <returns>Null if the ConfigMap could not be written and is unchanged.</returns>
     public async Task<EtcdExternalConfigUpdate?> RunAsync(CancellationToken cancellationToken)
     {
         bool isWritten = !IsDue || (_desired is not null && await found.WriteAsync(session, _desired, cancellationToken)

@@ -135,8 +135,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
             ImportedStaging.RequireEmptyOrImported(context.StagingPath);
         }
 
-        // Check that the staging folder belongs to the cluster in the topology before using the folder's CA and cluster ID. If the folder
-        // belonged to another cluster that now runs on one of the topology's addresses, EtcdHa could import that cluster by mistake.
+        // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
+        // that now runs on one of the topology's addresses.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, Given);
         var folder = new StagingFolder(context.StagingPath);
         EtcdTopology stale = isStagedOwn && Given is { ClusterId: null, IsTokenGenerated: true }
@@ -226,8 +226,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
                 && (h.Name ?? h.Config?.NodeName) == entry.Name && witnesses.Any(witness => h.Trusts(witness.Ca)));
     }
 
-    // Returns the hosts whose etcd data has the given cluster ID. If there are none, returns the hosts that have no etcd data but still
-    // have the etcd manifest of the member that is expected to run there.
+    // If no host has data with this cluster ID, returns the hosts without data that still have the expected member's manifest.
     private ObservedHost[] HostsOfCluster(string id) => _survey.Hosts.Any(h => h.ClusterId == id)
         ? [.. _survey.Hosts.Where(h => h.ClusterId == id)]
         : [.. _survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -320,9 +319,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         return [.. entries.Where(e => e.Name.Length > 0)];
     }
 
-    // Builds the cluster's member list from the configuration files on the hosts. The main source is the initial-cluster argument in
-    // kubeadmcfg.yaml, because EtcdHa keeps that argument up to date on every host. A host's etcd manifest supplies only the name and peer
-    // URL of the member on that host, because the manifest's list of other members may be outdated.
+    // The main source is initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date on every host. A manifest supplies only its own
+    // member's name and peer URL, because its list of other members may be outdated.
     private List<EtcdClusterMember> ConfiguredMembers(ObservedHost[] witnesses)
     {
         string stale = Given.InitialCluster();
@@ -405,8 +403,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         }
     }
 
-    // Returns the CaKeyHost value for the refreshed topology. If the member whose host has the CA key was renamed, the value is the
-    // member's new name. If that member was removed from the cluster, the value is "none".
+    // Follows a rename of the member that has the CA key. Returns "none" if that member was removed.
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
     {
         EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
@@ -430,8 +427,7 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         _ => $"{member.Address} has no etcd data",
     };
 
-    // Converts an entry of etcd's member list to a member of the refreshed topology. The member's settings are copied from the matching
-    // member of the outdated topology. Members are matched by name, or by address if the member was renamed.
+    // The member keeps its settings from the outdated topology, where it is found by name, or by address if it was renamed.
     private EtcdMember Member(FoundMember found, IReadOnlyList<EtcdClusterMember> entries)
     {
         (EtcdClusterMember entry, EtcdMember via, ObservedHost? host) = found;

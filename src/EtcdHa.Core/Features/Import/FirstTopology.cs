@@ -118,8 +118,7 @@ internal static partial class FirstTopology
         }
     }
 
-    // Sorts the members in the order in which kubeadmcfg.yaml lists them. The member lists in the etcd manifests are not used, because they
-    // are not updated when members are added or removed.
+    // The order comes from kubeadmcfg.yaml, because the member lists in the manifests are not updated after a membership change.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -127,13 +126,12 @@ internal static partial class FirstTopology
         int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
     }
 
-    // Sorts etcd's extra arguments into the order in which kubeadmcfg.yaml lists them. The order cannot be taken from the etcd manifest,
-    // because many kubeadm releases sort the flags when they write the manifest.
+    // The order comes from kubeadmcfg.yaml, because many kubeadm releases sort the flags in the manifest.
     private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
     {
         return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
 
-        // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
+        // An argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
@@ -148,8 +146,7 @@ internal static partial class FirstTopology
 
     private static ObservedSettings Settings(string? kubernetesVersion, ObservedHost[] hosts, ObservedHost start)
     {
-        // Take kubeadmcfg.yaml from any host on which it was found. The first member's host alone is not enough, because the kubeadm HA
-        // etcd guide puts that host's file in a different directory than on the other hosts.
+        // Any host will do. The first alone is not enough, because the kubeadm guide puts its file in a different directory.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = start.Certificate(KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(start.Certificate(KubeadmCertificates.CaName));
@@ -167,9 +164,8 @@ internal static partial class FirstTopology
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Infers from a certificate's dates which validity period was configured in kubeadm. kubeadm 1.28 and later backdate certificates by
-    // five minutes, so those five minutes are not counted. Returns null if the certificate's lifetime is not a whole number of hours. Such
-    // a certificate was cut short to expire together with its CA, so the configured period cannot be inferred.
+    // Infers the configured validity period. kubeadm 1.28 and later backdate certificates by five minutes. Returns null if the lifetime is
+    // not a whole number of hours: such a certificate was cut short to expire with its CA.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

@@ -12,11 +12,9 @@ namespace EtcdHa.Core.Features.Import;
 /// </summary>
 internal static class HostSettings
 {
-    /// <summary>Returns a copy of the topology, updated with the etcd settings that were found on the hosts.</summary>
-    /// <param name="topology">The topology to update. It must already have the cluster's current members and initial-cluster-token.</param>
-    /// <param name="hosts">The hosts that were inspected, by member name.</param>
-    /// <param name="warnings">The list that warnings are added to. A host gets a warning if a topology cannot represent the settings in the
-    /// host's etcd manifest.</param>
+    /// <param name="topology">Must already have the cluster's current members and initial-cluster-token.</param>
+    /// <param name="hosts">The inspected hosts, by member name.</param>
+    /// <param name="warnings">Gets a warning for each manifest that a topology cannot represent.</param>
     public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
@@ -32,8 +30,7 @@ internal static class HostSettings
             }
         }
 
-        // If the hosts run different etcd versions, an upgrade is in progress. Store the newest version in the topology, because that
-        // version is the target of the upgrade.
+        // Different etcd versions mean that an upgrade is in progress, and the newest version is its target.
         if (views.Values.MaxBy(v => EtcdImage.VersionOf(EtcdImage.TagOf(v))) is { } newest)
         {
             topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());
@@ -56,9 +53,8 @@ internal static class HostSettings
         };
     }
 
-    // Returns the etcd settings found on one host, as a topology that contains only that host's member. The settings come from the host's
-    // etcd manifest and its kubeadmcfg.yaml. If the two files disagree, the manifest is used, because kubeadmcfg.yaml is only a copy in a
-    // user's home directory and may be outdated.
+    // Returns one host's settings as a topology with only its member. The manifest wins over kubeadmcfg.yaml, which is only a copy in a
+    // home directory and may be outdated.
     private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, ObservedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
@@ -194,8 +190,7 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // Find the SANs that are in the certificates of all inspected hosts, but that the topology does not list for any member. Members
-        // whose hosts were not inspected are assumed to have these SANs too.
+        // SANs that all inspected hosts have, but the topology lacks, are assumed for the hosts that were not inspected too.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>

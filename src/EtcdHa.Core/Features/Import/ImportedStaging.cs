@@ -7,8 +7,7 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The certificates found on the hosts of a running cluster.</summary>
 /// <param name="CaPem">The text of the CA file.</param>
-/// <param name="MemberCertificates">The members' certificates in PEM format. The outer dictionary is keyed by member name. The inner
-/// dictionary is keyed by the certificate's file name without extension, such as <c>etcd/server</c>.</param>
+/// <param name="MemberCertificates">PEM texts by member name, and then by kubeadm's name, such as <c>etcd/server</c>.</param>
 internal sealed record ImportedCertificates(
     string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> MemberCertificates)
 {
@@ -61,8 +60,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // Delete the member's certificates and keys from the staging folder, because they may be outdated and the current files
-                // could not be read from the host. The next command that needs the certificates issues new ones.
+                // The staged files may be outdated, and the host's could not be read. The next command that needs them issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }
@@ -84,8 +82,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {
-        // If any of the member's private keys in the staging folder does not match its certificate on the host, delete all of the member's
-        // keys from the staging folder. Later commands then use the keys that are on the host.
+        // If one staged key does not match, all are deleted. Later commands then use the keys on the host.
         string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
         if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
         {
@@ -111,8 +108,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
     private void WriteCa()
     {
-        // If a CA rotation was started from this staging folder and is unfinished, keep the folder's CA files. The rotation cannot continue
-        // without them.
+        // An unfinished CA rotation cannot continue without the staged CA files.
         var rotation = new StagedRotation(folder);
         if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)

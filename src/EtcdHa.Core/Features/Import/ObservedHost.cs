@@ -27,9 +27,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // The shell script that detects two kinds of etcd that are imported read-only. The first kind runs as its own systemd unit instead of
-    // as a static pod. The second kind is the stacked etcd of a control plane node. An etcd counts as stacked if the host's API server
-    // connects to it through a loopback address.
+    // Detects the two kinds of etcd that are imported read-only: one that runs as its own systemd unit, and the stacked etcd of a control
+    // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
@@ -44,8 +43,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
         """;
 
-    // A shell function that prints a certificate file. If the file also contains a private key, the function omits the key, so that the key
-    // never leaves the host.
+    // Prints a certificate file without any private key in it, so that the key never leaves the host.
     private const string CertificateFunction = """
         certificate_text() {
             printf 'certificate|%s\n' "$({
@@ -96,11 +94,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     /// </summary>
     public string? KubeletSetting { get; init; }
 
-    /// <summary>Whether the member's etcd is configured with the <c>--force-new-cluster</c> flag.</summary>
     public bool ForcesNewCluster { get; init; }
 
-    /// <summary>The paths of the member's certificates and keys, as configured in the member's etcd settings, such as
-    /// trusted-ca-file.</summary>
+    /// <summary>The paths of the certificates and keys, according to etcd's settings.</summary>
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 
@@ -119,7 +115,6 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     /// <summary>The working directory of an etcd that runs as a service; null for a static pod.</summary>
     private string? WorkingDirectory { get; init; }
 
-    /// <summary>The tool that manages etcd on this host.</summary>
     public EtcdManager ManagedBy { get; init; }
 
     /// <summary>What shows that another tool manages etcd, such as the name of its systemd unit; null if none does.</summary>

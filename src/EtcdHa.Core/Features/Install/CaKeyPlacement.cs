@@ -8,23 +8,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Chooses which host stores the CA's private key, if the topology does not specify a host. In a new cluster, the first member's host gets
-/// the key, as in the kubeadm HA etcd guide. In an existing cluster, no host is chosen, because the operator may have deliberately kept the
-/// key off the hosts.
+/// Chooses the host that stores the CA key, if the topology names none. In a new cluster it is the first member's host, as in the kubeadm
+/// guide. In an existing cluster none is chosen, because the operator may have kept the key off the hosts on purpose.
 /// </summary>
 internal static class CaKeyPlacement
 {
-    /// <summary>
-    /// Checks whether EtcdHa may still choose which host stores the CA's private key. It may do so only if the topology has no caKeyHost
-    /// and no cluster ID yet.
-    /// </summary>
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
-    /// <summary>
-    /// Chooses the host that gets the CA key when a new cluster is installed, and returns the topology with that host as caKeyHost. For an
-    /// existing cluster, returns the topology unchanged.
-    /// </summary>
-    /// <param name="allFacts">The state of each host that was inspected.</param>
+    /// <summary>Sets caKeyHost for a new cluster. Returns the topology of an existing cluster unchanged.</summary>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
         => Choose(topology, stagingPath, allFacts.Count(facts => IsNew(topology, facts.Member, facts.Etcd, HasCa(facts))));
 
@@ -42,10 +33,7 @@ internal static class CaKeyPlacement
         return chosen;
     }
 
-    /// <summary>
-    /// Records in the operator's topology file which host got the CA key during an installation. Does nothing if the file already has a
-    /// caKeyHost field.
-    /// </summary>
+    /// <summary>Writes caKeyHost to the topology file, unless the file already has that field.</summary>
     /// <param name="topology">The topology that the installation used and wrote into the staging folder.</param>
     public static void Record(EtcdTopology topology, string stagingPath, Action<string> warn)
     {
@@ -69,8 +57,7 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The operator's topology file was moved or damaged after the command read it, so do not write caKeyHost to that file. No
-            // information is lost, because the staging folder also records which host has the CA key.
+            // The file was moved or damaged after the command read it. Nothing is lost, because the staging folder also records caKeyHost.
             return false;
         }
     }
@@ -78,9 +65,8 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Returns true if a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate counts
-    // as such a sign. On the other hosts it does not count, because Copy-EtcdMemberFiles -Member may have copied the CA certificate there
-    // before etcd was ever installed.
+    // A CA certificate shows an earlier installation only on the first member's host. Copy-EtcdMemberFiles -Member may have copied it to
+    // the other hosts before etcd was ever installed.
     private static bool IsNew(EtcdTopology topology, EtcdMember member, HostEtcd etcd, bool hasCa)
         => etcd is { IsEmpty: true, Stopped: null } && !(hasCa && member.Name == topology.Members[0].Name);
 

@@ -8,17 +8,13 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reissues certificates in the staging folder for members that are about to be reinstalled. A member needs new certificates if its
-/// existing certificates contain an old IP address, or if their private keys are lost. The keys are lost if the member's host is lost and
-/// the staging folder has no copy. The staging folder has no copy after Import-EtcdCluster or Remove-EtcdStaging.
+/// Reissues the staged certificates of members that are about to be reinstalled, if they contain an old address or their keys are lost.
+/// After Import-EtcdCluster or Remove-EtcdStaging, the keys exist only on the host, and are lost with it.
 /// </summary>
 internal static class CertificateReissue
 {
-    /// <summary>
-    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their private keys
-    /// are lost. This method changes nothing.
-    /// </summary>
-    /// <param name="context">The cluster to check. Its topology must describe the desired state of the members.</param>
+    /// <summary>Returns the members whose staged certificates are invalid, or whose keys are lost.</summary>
+    /// <param name="context">Its topology must describe the desired state of the members.</param>
     public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -27,8 +23,7 @@ internal static class CertificateReissue
         return [.. members.Where((_, i) => needsNew[i])];
     }
 
-    /// <summary>Creates an operation phase that, when it runs, reissues the given members' certificates in the staging folder.</summary>
-    /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
+    /// <param name="members">The result of <see cref="FindAsync"/>.</param>
     /// <param name="isCaStaged">False if an earlier phase adds the CA and its key to the staging folder.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members, bool isCaStaged = true)
         => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")
@@ -43,7 +38,7 @@ internal static class CertificateReissue
             {
                 await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Invalid, token)));
 
-                // Reload the client certificate that EtcdHa uses to query etcd, because it may have just been reissued.
+                // EtcdHa's own client certificate may have just been reissued.
                 context.Etcd.ReloadCredentials();
             },
         };

@@ -17,8 +17,7 @@ internal sealed class ClusterComparer(ClusterContext context)
     /// <summary>Whether to skip querying etcd, and compare the topology only with the state of the hosts.</summary>
     public bool SkipsMembers { get; init; }
 
-    /// <summary>Compares the hosts and the running cluster with the topology.</summary>
-    /// <returns>The differences, grouped by member in topology order; empty if there are none.</returns>
+    /// <summary>Returns the differences, grouped by member in topology order; empty if there are none.</summary>
     /// <exception cref="EtcdCertificateException">etcd must be queried, but there is no client certificate.</exception>
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
         PlanRequest request, CancellationToken cancellationToken)
@@ -43,8 +42,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
         ClusterView view = await observing;
 
-        // Ignore the health results of members that were stopped with Stop-EtcdMember. These members are reported as stopped, and should
-        // not also be reported as unhealthy.
+        // A member that Stop-EtcdMember has stopped is reported as stopped, and not also as unhealthy.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] evaluated = [.. view.Answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, view.MemberList)];

@@ -91,15 +91,13 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // Predict whether the cluster keeps its quorum while this member restarts. The plan fixes the unhealthy members that it
-                // changes, and waits for them to recover, before it restarts a healthy member. So if this member is healthy, count every
-                // member that the plan changes as healthy.
+                // The unhealthy members that the plan changes must recover before a healthy member is restarted, so they count as healthy
+                // for its restart.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, member), then, TimeSpan.Zero);
             }
 
-            // Check that the member could rejoin the cluster under its current identity after a restart with the new manifest. If the check
-            // fails, report the member's host as failed. No plan is created if any host has failed.
+            // The member must be able to rejoin under its current identity with the new manifest.
             if (RestartRule.Refusal(facts.Target.HostName, member, facts.Target.Manifest, facts.Etcd, view) is { } refusal)
             {
                 context.Events.HostFailed(member, refusal);
@@ -140,8 +138,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
-        // Keep only the first planned change for each path on the host. Several parts of the installation need the same folders, such as
-        // /etc/kubernetes, and the plan must create each folder only once.
+        // Several components need the same folders, such as /etc/kubernetes, and the plan must create each only once.
         (EtcdComponent, StepChange)[] changes =
         [
             .. Components.SelectMany(component => component.Decide(facts, staged, notes).Select(c => (component.Kind, Change: c)))
@@ -194,8 +191,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
         After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
 
-        // Show a diff for every existing file that the plan changes. Do not show the content of new files, because they are generated from
-        // the topology. The exception is a new topology file, which is shown in full.
+        // New files get no diff, because they are generated from the topology. Only a new topology file is shown in full.
         Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
             ? TextDiff.Unified(step.Before ?? "", after)
             : "",

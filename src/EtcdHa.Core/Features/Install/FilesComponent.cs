@@ -57,8 +57,7 @@ internal sealed class FilesComponent : HostComponent
     public override async Task<object?> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read the member's private keys from the staging folder as late as possible, after connecting to the member's host. This keeps the
-        // keys out of memory while EtcdHa is still working on other members.
+        // Read the private keys as late as possible, to keep them out of memory during the work on other members.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         HostStep[] steps = [.. Steps(target, PlannedFile.Of(pki), config).Where(step => IsCopied(target, step))];
@@ -72,8 +71,8 @@ internal sealed class FilesComponent : HostComponent
 
     private static bool IsCopied(MemberTarget target, HostStep step) => !target.IsUpgrade || step.Target == MemberSteps.KubeadmConfigPath;
 
-    // Checks that each of the member's private keys that the staging folder lacks still exists on the member's host and matches its
-    // certificate. The CA's private key is not checked, because etcd does not need it and the operator may store it elsewhere.
+    // A key that is not staged must exist on the host and match its certificate. The CA key is not checked, because etcd does not need it
+    // and the operator may store it elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         MemberTarget target = facts.Target;

@@ -59,7 +59,7 @@ internal abstract class HostComponent
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 
-/// <summary>Collects information about one host, and any warnings, while the installation plan for that host is being created.</summary>
+/// <summary>Collects the facts and warnings that the components add to one host's plan.</summary>
 internal sealed class PlanNotes(EtcdPlanHost host)
 {
     public EtcdPlanHost Host { get; set; } = host;

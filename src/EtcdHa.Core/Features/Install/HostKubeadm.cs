@@ -14,8 +14,7 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class HostKubeadm
 {
-    // The exit codes of this class's scripts. 71: kubeadm is not installed. 72: the member's kubeadm configuration has not been copied to
-    // the host yet. 73: the unshare command is not installed.
+    // The scripts' exit codes for a host without kubeadm, without kubeadmcfg.yaml, and without unshare.
     private const int Missing = 71;
     private const int ConfigMissing = 72;
     private const int UnshareMissing = 73;
@@ -30,9 +29,8 @@ internal static class HostKubeadm
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Runs <c>kubeadm init phase etcd local</c> on a member's host, and returns the generated manifest. kubeadm uses the configuration
-    /// file that was copied to the host earlier. kubeadm writes the manifest in a private mount namespace, so the kubelet never sees or
-    /// runs it.
+    /// Returns the manifest that <c>kubeadm init phase etcd local</c> generates from the host's kubeadmcfg.yaml. kubeadm writes it in a
+    /// private mount namespace, so the kubelet never sees it.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(

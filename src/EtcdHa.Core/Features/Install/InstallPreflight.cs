@@ -71,8 +71,7 @@ internal static class InstallPreflight
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
         rows = [.. rows.Where(r => !pullsImage || r.Check != EtcdHostCheckKind.Image)];
 
-        // Do not report a stopped kubelet on a host where etcd is not installed yet. An interrupted installation may have configured the
-        // kubelet without starting it, and this installation will start it.
+        // A stopped kubelet is expected on a host without etcd: an interrupted installation may have configured it without starting it.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(
             r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
@@ -81,8 +80,7 @@ internal static class InstallPreflight
         rows = [.. rows.Where(r => r.Check is not (EtcdHostCheckKind.Certificates or EtcdHostCheckKind.Manifest)
             || r.Severity == EtcdCheckSeverity.Error || !request.Kept.ContainsKey(r.Member.Name))];
 
-        // Show the warnings of the preflight checks. Skip the warnings about problems that the installation will fix, because the plan
-        // already shows those fixes.
+        // Problems that the installation fixes need no warning, because the plan shows those fixes.
         foreach (IGrouping<string, string> same in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall)
             .GroupBy(row => $"{Text(row)}. {row.Remedy}", row => row.HostName))
         {

@@ -11,10 +11,7 @@ internal sealed record MemberChanges(
     IReadOnlyList<(EtcdComponent Component, StepChange Change)> Changes,
     bool MayRun)
 {
-    /// <summary>
-    /// Returns whether a change restarts etcd on this host. The kubelet restarts etcd when the manifest's content changes, but not when
-    /// only its owner or mode changes.
-    /// </summary>
+    /// <summary>The kubelet restarts etcd when the manifest's content changes, but not when only its owner or mode changes.</summary>
     public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.ChangesContent;
 
     /// <summary>Returns whether a change must be made on one host at a time, through the quorum guard.</summary>

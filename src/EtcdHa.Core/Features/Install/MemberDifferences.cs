@@ -35,9 +35,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             Severity = severity,
         };
 
-    /// <summary>
-    /// Returns the ways in which the kubelet's configuration files and systemd unit on the host differ from their desired state.
-    /// </summary>
+    /// <summary>Compares the kubelet's configuration files and systemd unit.</summary>
     public IEnumerable<EtcdDifference> OfKubelet()
     {
         const string Expected = "running with its configuration";
@@ -49,19 +47,16 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
         catch (EtcdHostException e)
         {
-            // The kubelet is missing or unusable on this host. Report that as a single difference from the topology, and do not compare the
-            // kubelet's configuration files.
+            // A missing or unusable kubelet is a single difference, and its files are not compared.
             return [Row(EtcdDifferenceKind.Kubelet, MemberSteps.KubeletUnit, Expected, e.Message)];
         }
     }
 
-    /// <summary>
-    /// Returns the ways in which the host's kubeadmcfg.yaml, certificates and private keys differ from their desired state.
-    /// </summary>
+    /// <summary>Compares kubeadmcfg.yaml, the certificates and the private keys.</summary>
     public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
         .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfExpiry(file.Row)));
 
-    /// <summary>Returns the ways in which the host's etcd manifest, manifest folder and etcd process differ from the topology.</summary>
+    /// <summary>Compares the manifest, the manifest folder and the etcd process.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
     {
         const string Stopped = "stopped by Stop-EtcdMember";
@@ -110,8 +105,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
     }
 
-    // Compares a file or directory on the host with its desired state, and returns one result for each difference. A plan would list the
-    // same differences as its reasons for changing that file or directory.
+    // These are the differences that a plan would list as its reasons for the change.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
         PathState found = facts.State.Paths[change.Step.Target];
@@ -138,8 +132,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
     }
 
-    // Returns a warning if a certificate expires soon. Returns nothing for a certificate that has already expired, because the check of the
-    // member's files reports that.
+    // A certificate that has already expired is reported by the check of the member's files.
     private IEnumerable<EtcdDifference> OfExpiry(EtcdFileCheck file)
         => file.NotAfter is { } end && end >= now && end < now + CertificateReview.ExpiryWarningPeriod
             ? [Row(

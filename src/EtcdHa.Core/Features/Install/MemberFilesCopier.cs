@@ -10,12 +10,8 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Copies a member's kubeadm configuration and pki directory to its host.</summary>
 internal static class MemberFilesCopier
 {
-    /// <summary>
-    /// Copies a member's certificates, private keys and kubeadm configuration to the member's host. Files that already have the desired
-    /// content, owner and mode are not touched.
-    /// </summary>
-    /// <param name="replaceCa">Whether to replace the host's etcd CA certificate if it differs from the CA certificate being
-    /// copied.</param>
+    /// <summary>Files that already have the desired content, owner and mode are not touched.</summary>
+    /// <param name="replaceCa">Whether to replace a different CA certificate on the host.</param>
     /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host has a different CA certificate. Replacing that certificate is
     /// unsafe, because a running member may trust only that CA.</exception>
     public static async Task<EtcdMemberFiles> CopyAsync(

@@ -6,9 +6,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>A difference between the members of a running cluster and the members of a topology.</summary>
 internal sealed record MembershipDifference(EtcdMember Member, string Target, string Expected, string Actual)
 {
-    /// <summary>Returns the differences between the members of the topology and the members of the running cluster.</summary>
-    /// <param name="anyone">Any member of the topology. Each returned difference needs a value for its Member property. This member is used
-    /// as that value if the difference concerns a cluster member that is not in the topology.</param>
+    /// <param name="anyone">Any member of the topology. It stands in for a cluster member that the topology lacks.</param>
     /// <param name="members">The cluster's member list; null if it could not be read.</param>
     public static IEnumerable<MembershipDifference> Find(
         EtcdTopology topology, EtcdMember anyone, IReadOnlyList<EtcdEndpointHealth> health, IReadOnlyList<EtcdClusterMember>? members)

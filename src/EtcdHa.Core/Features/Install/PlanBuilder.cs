@@ -7,10 +7,7 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {
-    /// <summary>
-    /// Returns all steps of the plan, numbered in execution order. The steps that the caller passes in <paramref name="before"/> come
-    /// first. The steps that change the hosts follow.
-    /// </summary>
+    /// <summary>Returns the steps of <paramref name="before"/> and then those on the hosts, numbered in execution order.</summary>
     public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
     {
         EtcdPlanStep[][] found =
@@ -19,9 +16,8 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Component, c.Change)).ToArray()),
         ];
 
-        // Sort the plan's steps into two groups. The first group contains the steps for hosts on which no running etcd is restarted or
-        // stopped. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
-        // second group contains the steps for the remaining hosts, which are changed one at a time.
+        // Hosts without a disruption come first and are changed in parallel, because the members of a new cluster must start together to
+        // form a majority. The other hosts follow one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Component)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];

@@ -6,9 +6,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Formats a plan as text for the user to review. The text shows the cluster's settings, the steps on the workstation, the steps on each
-/// host, and a summary. Each step starts with a sign: <c>+</c> for create, <c>~</c> for update, <c>&gt;</c> for move aside, or <c>!</c> for
-/// restart. The text also shows each step's reason, file diff and effect on the quorum.
+/// Formats a plan for the operator to review. Each step starts with a sign: <c>+</c> for create, <c>~</c> for update, <c>&gt;</c> for move
+/// aside, or <c>!</c> for restart.
 /// </summary>
 internal static class PlanText
 {
@@ -69,10 +68,7 @@ internal static class PlanText
         return plan.KeepsQuorum ? "none. One member restarts at a time." : "the cluster has no quorum until the members have restarted.";
     }
 
-    /// <summary>
-    /// Formats a plan step as one line that starts with a sign for the kind of change. For example,
-    /// <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c> means that the directory will be created because it is absent.
-    /// </summary>
+    /// <summary>Formats a step, such as <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c>.</summary>
     public static string Line(EtcdPlanStep step)
     {
         string sign = step.Change switch
@@ -98,8 +94,7 @@ internal static class PlanText
             return;
         }
 
-        // Lists the settings that differ from their defaults, for the text of the plan. The settings are found by reflection, so that a
-        // setting that is added later is listed without a change to this code.
+        // Reflection finds the settings that differ from their defaults, so that a new setting is listed without a change here.
         static IEnumerable<string> Changed<T>(string prefix, T settings)
             where T : new() => typeof(T).GetProperties()
             .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))

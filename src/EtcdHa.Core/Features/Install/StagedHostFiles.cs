@@ -7,7 +7,6 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Finds the files in the staging folder that are to be copied to a member's host.</summary>
 internal static class StagedHostFiles
 {
-    /// <summary>Returns whether the CA's private key is among the files that are copied to the member's host.</summary>
     public static bool IncludesCaKey(this MemberTarget target)
         => StagedMember.GetsCaKey(target.StagingPath, target.Topology, target.Member);
 

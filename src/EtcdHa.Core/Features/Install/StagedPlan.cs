@@ -7,9 +7,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// The part of a plan that concerns the staging folder. This record lists the files that already exist in the folder, and the steps that
-/// will create the missing files. Nothing is written until those steps run. The steps use the same code as the cmdlets that create these
-/// files individually, such as New-EtcdCertificateSet.
+/// The staging folder's part of a plan: the files that exist, and the steps that create the missing ones. The steps use the same code as
+/// cmdlets such as New-EtcdCertificateSet.
 /// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
@@ -25,8 +24,7 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Write topology.yaml to the staging folder, unless that file already matches the command's topology. If only one of the two
-            // topologies has a cluster ID, ignore that difference, because a new cluster's ID is saved outside the plan.
+            // A cluster ID that only one of the two topologies has is ignored, because a new cluster's ID is saved outside the plan.
             TopologyStore.FindStaged(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && TopologyStore.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, TopologyStore.StagedText(topology)),
@@ -55,13 +53,12 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The CA certificate has not been copied to the member's subfolder of the staging folder yet. The copy will be identical to
-                // the original, so read the original to build the plan.
+                // The member's copy of the CA certificate does not exist yet, and will be identical to the original.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // A file that has not been generated yet must have null as its content, so that the plan does not show an empty file. The cast
-            // to a nullable type is required, because C# would otherwise convert null to an empty ReadOnlyMemory.
+            // A file that has not been generated yet has null content, so that the plan does not show an empty file. Without the cast, C#
+            // would convert null to an empty ReadOnlyMemory.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -98,15 +95,13 @@ internal sealed record StagedPlan(
     }
 
     /// <summary>
-    /// Starts generating the private keys for a new cluster's certificates in the background. Returns null and generates nothing if the
-    /// staging folder already has certificates.
+    /// Starts generating a new cluster's private keys in the background. Returns null if the staging folder already has certificates.
     /// </summary>
     public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
-    // Returns warnings about certificates in the staging folder that expire soon. These certificates matter because the hosts already have
-    // them, or will get them when the plan is executed.
+    // The hosts already have the staged certificates, or will get them.
     private static IEnumerable<string> ExpiryWarnings(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
         (string Name, DateTimeOffset? End)[] ending =
@@ -154,18 +149,13 @@ internal sealed record StagedPlan(
 /// <summary>A plan step that writes files, such as kubeadmcfg.yaml or certificates, to the staging folder.</summary>
 internal sealed record WorkstationStep(string Action, EtcdMember? Member, string Target, EtcdChange Change, string Reason)
 {
-    /// <summary>
-    /// The current content of the file that this plan step writes; null if the file does not exist or is not a text file.
-    /// </summary>
+    /// <summary>The file's current content; null if it does not exist or is not a text file.</summary>
     public string? Before { get; init; }
 
-    /// <summary>The new content of the file that this plan step writes; null if the file is not a text file.</summary>
+    /// <summary>The file's new content; null if it is not a text file.</summary>
     public string? After { get; init; }
 
-    /// <summary>
-    /// The function that runs this plan step, given the current time. The function checks the staging folder again and creates only the
-    /// files that are still missing.
-    /// </summary>
+    /// <summary>Takes the current time. Checks the staging folder again, and creates only the files that are still missing.</summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
     /// <summary>Whether the step creates the CA or a member's certificates, rather than a configuration.</summary>

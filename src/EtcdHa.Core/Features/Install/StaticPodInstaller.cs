@@ -10,14 +10,11 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Installs a member's static pod manifest in the kubelet's manifest folder.</summary>
 internal static class StaticPodInstaller
 {
-    /// <summary>
-    /// Checks the files that etcd needs on a member's host, then installs etcd's static pod manifest. The kubelet then starts etcd.
-    /// </summary>
-    /// <param name="expected">The expected state of the member's files. If null, the files are not checked.</param>
-    /// <exception cref="EtcdHostException">The error is <c>MemberFilesInvalid</c> if files that etcd needs are missing or invalid. It is
-    /// <c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c> or <c>DataDirectoryInUse</c> if etcd would start with data that does not
-    /// belong to this member. In all these cases, the host is unchanged. If kubeadm generates the manifest
-    /// (<see cref="EtcdManifestGenerator.Kubeadm"/>), the error can also be <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c> or
+    /// <summary>Checks the files that etcd needs on the host, and installs the manifest.</summary>
+    /// <param name="expected">Null to skip the check of the files.</param>
+    /// <exception cref="EtcdHostException">With the host unchanged: <c>MemberFilesInvalid</c>, or, if etcd would start with data that is
+    /// not this member's, <c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c> or <c>DataDirectoryInUse</c>. With
+    /// <see cref="EtcdManifestGenerator.Kubeadm"/> also <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c> or
     /// <c>KubeadmFailed</c>.</exception>
     public static async Task<EtcdStaticPod> InstallAsync(
         HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
@@ -67,10 +64,7 @@ internal static class StaticPodInstaller
         };
     }
 
-    /// <summary>
-    /// Returns the queries to run on a member's host before its manifest is installed. <see cref="Decide"/> and <see cref="Warnings"/> read
-    /// the results.
-    /// </summary>
+    /// <summary>Returns the queries whose results <see cref="Decide"/> and <see cref="Warnings"/> read.</summary>
     public static IReadOnlyList<HostQuery> Queries(MemberTarget target)
         =>
         [
@@ -88,8 +82,7 @@ internal static class StaticPodInstaller
 
     /// <summary>Returns the changes that must be made on a member's host before the kubelet can start etcd.</summary>
     /// <param name="manifest">The manifest to install. If null, EtcdHa generates the manifest.</param>
-    /// <exception cref="EtcdHostException"><c>MemberStopped</c>: the member was stopped with Stop-EtcdMember. Errors from
-    /// <see cref="StaleData.Decide"/> are also passed on to the caller.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and the errors of <see cref="StaleData.Decide"/>.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
@@ -112,8 +105,7 @@ internal static class StaticPodInstaller
             answer);
     }
 
-    /// <summary>Returns the warnings to show when a member's manifest is installed, for example that the kubelet is not running.</summary>
-    /// <param name="answer">The results of inspecting the member's host. They must include the state of the kubelet's systemd unit.</param>
+    /// <param name="answer">Must include the state of the kubelet's systemd unit.</param>
     public static IEnumerable<string> Warnings(MemberTarget target, HostAnswer answer, bool kubeletIsConfigured)
     {
         if (!kubeletIsConfigured && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning)

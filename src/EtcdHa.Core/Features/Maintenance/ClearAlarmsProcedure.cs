@@ -32,8 +32,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // If etcd's CORRUPT alarm is active, skip the advance quorum check for the defragmentation. That check runs before the plan has
-            // cleared the alarm, so the quorum guard would see the alarm and refuse the whole command.
+            // The defragmentation's preconditions run before the CORRUPT alarm is cleared, so the quorum guard would refuse the whole
+            // command.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

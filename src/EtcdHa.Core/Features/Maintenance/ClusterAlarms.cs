@@ -7,11 +7,9 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Lists and clears the alarms of a running cluster. An alarm is cleared only after its cause is verified to be gone.</summary>
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
-    // The NOSPACE alarm is cleared only if every member's database is below this fraction of its quota. With a fuller database, the next
-    // writes would raise the alarm again.
+    // NOSPACE is cleared only below this fraction of the quota. With a fuller database, the next writes would raise the alarm again.
     private const double MostOfQuota = 0.9;
 
-    /// <summary>Returns the cluster's active alarms.</summary>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>: the request for
     /// the alarms failed.</exception>
     public static async Task<IReadOnlyList<RaisedAlarm>> ListAsync(
@@ -28,8 +26,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     }
 
     /// <summary>
-    /// Verifies that the cause of the given etcd alarms is resolved, and then disarms the alarms. All the alarms must have the same type.
-    /// The caller must already have locked the hosts.
+    /// Verifies that the cause of the alarms is gone, and disarms them. They must all be of one kind, and the hosts must be locked.
     /// </summary>
     /// <exception cref="EtcdClusterException">If the verification fails, no alarm is disarmed, and the error is <c>DataInconsistent</c>,
     /// <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c> or <c>DatabaseSizeUnknown</c>. If a later step fails, the error is
@@ -47,7 +44,6 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         await RequireNotRaisedAgainAsync(alarms[0].Alarm, view, cancellationToken);
     }
 
-    /// <summary>Compacts etcd's key history.</summary>
     /// <param name="keep">The number of recent revisions to keep, for clients that still read or watch from them.</param>
     public async Task CompactAsync(long keep, CancellationToken cancellationToken)
     {
@@ -72,8 +68,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Throws if etcd raises an alarm again right after the alarm was disarmed. This method sends a test write, because etcd may not raise
-    // the alarm again until the next write.
+    // Sends a test write, because etcd may not raise the alarm again until the next write.
     private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<RaisedAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
@@ -90,8 +85,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Lists the etcd key prefixes that have the most keys. The list shows the operator what fills the database if compaction does not free
-    // enough space.
+    // The prefixes with the most keys show the operator what fills the database.
     private async Task<string> DescribeLargestPrefixesAsync(ClusterView view, CancellationToken cancellationToken)
     {
         try
@@ -131,7 +125,6 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Returns a healthy member to send requests to. Throws MemberListUnavailable if no member is healthy.
     private static EtcdMember EndpointOf(ClusterView view) => view.Endpoint
         ?? throw new EtcdClusterException(EtcdError.MemberListUnavailable, view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
         {

@@ -12,7 +12,6 @@ internal static class ClusterMeasurement
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
 
-    /// <summary>Reads the etcd metrics of the given members, and converts them into measurements.</summary>
     /// <param name="interval">How long to observe the metrics. With zero, the totals since each member started are used.</param>
     /// <param name="failed">Called for each member whose metrics cannot be read. No measurements are returned for such a member.</param>
     public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
@@ -47,8 +46,7 @@ internal static class ClusterMeasurement
     }
 
     /// <summary>
-    /// Converts one member's Prometheus metrics into measurements. A measurement contains a metric's value and, where one exists, the
-    /// recommended limit for that value. The disk limits come from etcd's FAQ. The other limits come from the alert rules in etcd's
+    /// Converts one member's metrics into measurements. The disk limits come from etcd's FAQ, and the others from the alert rules in etcd's
     /// monitoring mixin.
     /// </summary>
     /// <param name="names">The member names, by member ID.</param>
@@ -81,8 +79,7 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // Returns the average increase of a counter metric per 15 minutes. If the counter was observed for less than 15 minutes, returns
-        // the actual increase without extrapolating it.
+        // The counter's average increase per 15 minutes. A shorter observation is not extrapolated.
         double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 

@@ -4,10 +4,7 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>
-/// Defragments the etcd database of each member that would reclaim enough space. <see cref="DefragmentationPolicy"/> defines how much is
-/// enough.
-/// </summary>
+/// <summary>Defragments the members that would reclaim enough space, according to the <see cref="DefragmentationPolicy"/>.</summary>
 internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, DefragmentationPolicy policy)
     : Procedure<IReadOnlyList<EtcdDefragmentation>>(context)
 {
@@ -17,10 +14,7 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
-    /// <summary>
-    /// Selects the members whose etcd database is worth defragmenting, because enough disk space would be freed. The remaining members are
-    /// skipped, and are reported to the user as unchanged.
-    /// </summary>
+    /// <summary>Returns the members that are worth defragmenting, and reports the others as unchanged.</summary>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);

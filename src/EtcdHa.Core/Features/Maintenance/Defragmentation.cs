@@ -18,7 +18,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     private double _bytesPerSecond = double.PositiveInfinity;
 
     /// <summary>Returns the current size and quota of a member's database.</summary>
-    /// <param name="view">The observed state of the cluster. It must include the inspection results of the member's host.</param>
+    /// <param name="view">Must include the inspection of the member's host.</param>
     /// <exception cref="EtcdClusterException"><c>DatabaseSizeUnknown</c>: the member does not report its database size.</exception>
     public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
     {
@@ -41,7 +41,6 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         };
     }
 
-    /// <summary>Returns the part of a plan that defragments the given members, one at a time.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
         Preconditions =
@@ -108,8 +107,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
         else
         {
-            // Stop any running backup before defragmenting. During a backup, the defragmentation would wait for the snapshot transfer to
-            // finish, and etcd would block all requests during that wait.
+            // A defragmentation would wait for a running backup's snapshot transfer, and etcd would block all requests meanwhile.
             bool wasSaving = session is not null
                 && (await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupEndTime, cancellationToken, repeatable: true))
                     .ThrowIfFailed().Answer.Value("ended") is not null;
@@ -132,9 +130,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats a scheduled backup that EtcdHa aborted in order to defragment a member. The new backup is taken on the leader's host.
-    // Aborting a backup leaves the systemd backup service in the failed state on the defragmented member's host. This method starts the
-    // service on that host too, which clears the failed state.
+    // Repeats the aborted backup on the leader's host. Also starts the service on the member's host, to clear the failed state that the
+    // abort has left.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
@@ -145,8 +142,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
     }
 
-    // Throws if the host has too little free disk space to defragment. etcd copies the live data to a new database file next to the old
-    // file, and exits if the disk fills up.
+    // etcd copies the live data to a new file next to the old one, and exits if the disk fills up.
     private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;

@@ -6,8 +6,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 internal sealed record DefragmentationPolicy
 {
     /// <summary>
-    /// The percentage of the etcd database file that must be unused before the database is defragmented. The unused space must also be at
-    /// least <see cref="Free"/> bytes.
+    /// The percentage of the database file that must be unused. The unused space must also be at least <see cref="Free"/> bytes.
     /// </summary>
     public int FreePercent { get; init; } = 45;
 
@@ -16,20 +15,13 @@ internal sealed record DefragmentationPolicy
     /// <summary>The pause after one member is defragmented and before the next, so that blocked clients can catch up.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// The longest time for which a defragmentation may keep a member from responding. The limit is needed because the kubelet restarts a
-    /// member that fails its liveness probe for 80 s (kubeadm configures 8 failures, 10 s apart).
-    /// </summary>
+    /// <summary>The kubelet restarts a member that fails its liveness probe for 80 s (kubeadm configures 8 failures, 10 s apart).</summary>
     public TimeSpan MaxUnresponsiveTime { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Whether etcd is stopped for the defragmentation.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>
-    /// Checks whether an etcd database has enough unused space to be worth defragmenting. Normally, the unused space must be at least
-    /// <see cref="Free"/> bytes and at least <see cref="FreePercent"/> percent of the file. A database that is larger than 80 % of its
-    /// quota also qualifies if more than 20 % of its file is unused.
-    /// </summary>
+    /// <summary>Besides the two thresholds, a database above 80 % of its quota qualifies if more than 20 % of its file is unused.</summary>
     public bool ShouldDefragment(EtcdDefragmentation database)
     {
         long free = database.SizeBefore - (database.InUse ?? database.SizeBefore);

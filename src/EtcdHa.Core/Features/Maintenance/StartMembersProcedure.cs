@@ -13,8 +13,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     protected override ProcedurePlan Plan(ClusterView state)
     {
-        // Choose the start order: first the members that were stopped with Stop-EtcdMember, and last the members on unreachable hosts. The
-        // members that are most likely to fail come last, because the first failure makes the command skip all remaining members.
+        // The members that are most likely to fail come last, because the first failure skips all remaining members.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Healthy or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
@@ -52,8 +51,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
         await RequireHealthyAsync(view, startable, cancellationToken);
 
-        // If the cluster had no quorum before the members were started, check now that they have the same data as the other members. If the
-        // cluster had a quorum, the quorum guard has already made this comparison.
+        // With a quorum, the quorum guard has already compared the data.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

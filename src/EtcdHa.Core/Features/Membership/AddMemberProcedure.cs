@@ -3,14 +3,13 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="IsListed">Whether an interrupted earlier Add-EtcdMember has already added the new member to etcd's member list.</param>
-/// <param name="HasOldData">Whether the new member's host still has etcd data from a member that was removed from this cluster. etcd never
-/// lets a member rejoin with such data.</param>
+/// <param name="IsListed">Whether an interrupted run has already added the member to etcd's member list.</param>
+/// <param name="HasOldData">Whether the host has the data of a removed member of this cluster, with which etcd never lets a member
+/// rejoin.</param>
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
     /// <summary>
-    /// Whether an earlier, interrupted Add-EtcdMember already passed the preflight checks on the new member's host. If so, the checks are
-    /// not repeated, because the host is now partly configured and would fail them.
+    /// Whether an interrupted run has already passed the preflight. It is not repeated, because the partly configured host would fail it.
     /// </summary>
     public bool IsResumed { get; init; }
 }

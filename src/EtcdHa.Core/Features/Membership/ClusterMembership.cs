@@ -18,8 +18,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>Performs the checks and actions that add, remove or change one member. The caller must have locked the hosts.</summary>
-/// <param name="context">The cluster to change. Its topology must include the member: pass the desired topology to add or change a member,
-/// and the current topology to remove a member.</param>
+/// <param name="context">Its topology must include the member: the desired topology to add or change a member, and the current topology to
+/// remove one.</param>
 internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
@@ -29,9 +29,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     public EtcdMember Member => member;
 
-    /// <summary>
-    /// The ID of the member that <see cref="RemoveGracefullyAsync"/> removed from the cluster. Empty until that method is called.
-    /// </summary>
+    /// <summary>Empty until <see cref="RemoveGracefullyAsync"/> is called.</summary>
     public string RemovedId { get; private set; } = "";
 
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
@@ -74,17 +72,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task RequireJoinableDataAsync(CancellationToken cancellationToken)
         => await DataComparison.RequireJoinableAsync(context.Etcd, await context.ObserveAsync([], cancellationToken), cancellationToken);
 
-    /// <summary>
-    /// Checks that the member can be installed on its host. Computes the installation plan without running it, and reports any problem that
-    /// planning finds.
-    /// </summary>
+    /// <summary>Plans the installation without running it, and reports any problem that the planner finds.</summary>
     public Task RequireInstallableAsync(CancellationToken cancellationToken)
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Throws if the member's host has an etcd CA that differs from the cluster's CA. Use this method instead of
-    /// <see cref="RequireInstallableAsync"/> while the host still has old etcd data that will be moved aside. That method cannot plan the
-    /// installation until the old data is gone.
+    /// Rejects a host with a different etcd CA. Replaces <see cref="RequireInstallableAsync"/> while the host has old data, because an
+    /// installation cannot be planned until that data is moved aside.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPreflight.RequireSameCaAsync(context, _request, cancellationToken);
@@ -94,8 +88,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public PhaseAction? Preflight(bool isCleared) => InstallPreflight.Of(context, _request, anyData: isCleared);
 
     /// <summary>
-    /// Checks that a member's IP address can be changed. The new address must belong to the host that the member already runs on. The
-    /// method reports an error for each other member's host that cannot reach the new address.
+    /// Requires that the new address belongs to the member's current host. Reports an error for each other host that cannot reach it.
     /// </summary>
     /// <param name="id">The member's ID in etcd's member list.</param>
     /// <exception cref="EtcdHostException"><c>MemberIdentityConflict</c>, <c>MemberStopped</c>.</exception>
@@ -128,7 +121,6 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
             is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
 
-    /// <summary>Adds the member to etcd's member list as a learner.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumAction.Add, []), cancellationToken);
@@ -138,8 +130,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Phase[] Install(TimeSpan? catchUp)
         => new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } }.Phases;
 
-    /// <summary>Waits until the learner has caught up with the cluster, and then promotes it to a voting member.</summary>
-    /// <param name="catchUp">How long to wait for the learner to catch up with the cluster.</param>
+    /// <summary>Waits up to <paramref name="catchUp"/> until the learner has caught up, and promotes it.</summary>
     /// <exception cref="EtcdTimeoutException"><c>LearnerCatchUpTimeout</c>: the member is still a learner, which does not affect the
     /// quorum.</exception>
     public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
@@ -149,10 +140,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 
-    /// <summary>
-    /// Removes the member from the cluster if it was added as a learner but never started. As long as such a learner is in etcd's member
-    /// list, no other member can join.
-    /// </summary>
+    /// <summary>A learner that never started would keep any other member from joining.</summary>
     public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
     {
         // A learner that never started has no name in etcd's member list, so its ID is used as its name.
@@ -176,17 +164,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : null);
 
     /// <summary>
-    /// Stops a member and then removes it from the cluster (see <see cref="QuorumGuard.RemoveAsync"/>). Stopping the member first keeps
-    /// client requests from failing during the removal. If the removal fails, this method starts the member again. Repair-EtcdMember does
-    /// not use this method, because a member with wrong data must never start again.
+    /// Stops the member first, so that client requests do not fail during its removal (see <see cref="QuorumGuard.RemoveAsync"/>). If the
+    /// removal fails, the member is started again. Repair-EtcdMember must not use this, because a member with wrong data must never start
+    /// again.
     /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
-    /// <summary>
-    /// Returns the plan step that stops etcd on a former member's host and renames the member's files (<see cref="ClearHostAsync"/>). If
-    /// the host is leaving the cluster permanently, the step succeeds even if the host is unreachable.
-    /// </summary>
+    /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
         Pending = Change.On(
@@ -203,8 +188,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     };
 
     /// <summary>
-    /// Verifies that the cluster's current members have the same data, and then clears etcd's CORRUPT alarm. The alarm must be cleared
-    /// because no member can be added while it is active.
+    /// Verifies that the members have the same data, and clears the CORRUPT alarm, because no member can be added while it is active.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>AlarmDisarmFailed</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
@@ -218,14 +202,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    /// <summary>
-    /// Stops etcd on the host of a former member by removing the static pod manifest. After etcd has exited, moves the etcd data directory
-    /// aside.
-    /// </summary>
-    /// <param name="isForGood">Whether the host is leaving the cluster permanently. If so, the certificates, the kubelet's systemd drop-in
-    /// and the kubelet's configuration file are also moved aside.</param>
-    /// <returns>The files that were moved. If the host is unreachable or now belongs to another cluster, the method warns and returns
-    /// null.</returns>
+    /// <summary>Stops etcd on a former member's host by removing its manifest, and then moves its data directory aside.</summary>
+    /// <param name="isForGood">Whether the host leaves the cluster permanently. If so, the certificates and the kubelet's drop-in and
+    /// configuration are also moved aside.</param>
+    /// <returns>Null, after a warning, if the host is unreachable or now belongs to another cluster.</returns>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: etcd's member list could not be read, so nothing on the host
     /// was changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member. <c>EtcdStopTimeout</c>: etcd did not
@@ -254,8 +234,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw refusal;
             }
 
-            // Before moving the former member's data aside, check that no current member uses that data. Another command may have added the
-            // member again, or the former member's IP address may now belong to the host of a current member.
+            // No current member may use the data. Another command may have added the member again, or its address may now belong to the
+            // host of a current member.
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
             if (MemberListRule.Unavailable(now) is { } unavailable)
             {
@@ -314,13 +294,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
 
-    // Observes the cluster until the condition holds. If the timeout expires, returns the last observed state.
+    // Returns the last view if the timeout expires.
     private Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isReached, CancellationToken cancellationToken)
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
-    // Checks that the host at the member's new IP address has the member's data. Also checks that the member is not stopped, because a
-    // stopped member would stay stopped after the address change.
+    // The host at the new address must have the member's data. A stopped member is refused, because it would stay stopped.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
@@ -348,8 +327,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Returns the largest lag, in Raft entries, at which a learner may be promoted to a voting member. etcd's own rule is too lax: it
-    // requires only 90 % of the leader's Raft index, which can leave the learner very far behind.
+    // The largest lag, in Raft entries, at which a learner is promoted. etcd requires only 90 % of the leader's Raft index, which can leave
+    // the learner very far behind.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

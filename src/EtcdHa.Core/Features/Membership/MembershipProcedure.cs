@@ -9,14 +9,15 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>The base class of the procedures that add, remove or change members. Provides the phases that they share.</summary>
+/// <summary>
+/// The phases that the procedures to add, remove, repair, rename and move a member share. <see cref="ClusterMembership"/> has their checks
+/// and actions.
+/// </summary>
 internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
 {
     private readonly long _start = context.Clock.GetTimestamp();
 
-    /// <summary>
-    /// The settings for installing the member on its host. They determine what happens to any etcd data that is already on the host.
-    /// </summary>
+    /// <summary>The settings for the member's installation. They decide what happens to any etcd data on its host.</summary>
     public EtcdPlanSettings Install { get; init; } = new();
 
     /// <summary>How long to wait for a joining member to catch up with the cluster.</summary>
@@ -50,14 +51,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         return validated.Topology;
     }
 
-    /// <summary>Returns the helper object that checks and changes the cluster membership of one member.</summary>
     protected ClusterMembership For(EtcdTopology topology, EtcdMember member)
         => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
 
-    /// <summary>
-    /// Returns the step of a membership change that writes a "change in progress" record to the hosts. Later commands use that record to
-    /// detect an interrupted change.
-    /// </summary>
     protected Phase RecordChange(MemberChangeRecord record)
         => new("record-change", "Record on the hosts that a membership change is in progress, so that other commands can detect it")
         {
@@ -66,10 +62,10 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         };
 
     /// <summary>
-    /// Returns the steps that add a member as a learner, start it, and promote it to a voting member. A learner does not count toward the
-    /// quorum, so the quorum is not at risk while the new member receives the cluster's data.
+    /// Adds a member as a learner, starts it, and promotes it. A learner does not count toward the quorum, so the quorum is not at risk
+    /// while it receives the data.
     /// </summary>
-    /// <param name="isListed">Whether an interrupted earlier attempt has already added the member to etcd's member list.</param>
+    /// <param name="isListed">Whether an interrupted run has already added the member to etcd's member list.</param>
     protected Phase[] Join(ClusterMembership joining, bool isListed) =>
     [
         new("add-learner", $"Add {joining.Member} as a learner")
@@ -89,9 +85,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         },
     ];
 
-    /// <summary>Returns the last two steps of a membership change: recording the new list of members, and verifying the cluster.</summary>
+    /// <summary>Returns the last two phases of a membership change.</summary>
     /// <param name="desired">The topology after the change.</param>
-    /// <param name="warnings">Warnings that tell the operator what remains to be done after the change.</param>
+    /// <param name="warnings">What remains for the operator to do.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
     [
         new("update-topology", "Record the new list of members. No member is restarted")
@@ -166,8 +162,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
         catch (EtcdClusterException e)
         {
-            // The check that all members have the same data has failed. Report the error, but do not fail the membership change: that
-            // change is complete, and the data may have differed before it.
+            // The membership change does not fail, because it is complete, and the data may have differed before it.
             Context.Events.Incomplete(e);
         }
     }

@@ -12,8 +12,7 @@ namespace EtcdHa.Core.Features.Membership;
 /// <summary>The observed state of a member that is being moved to a new IP address.</summary>
 /// <param name="Before">An intermediate topology: the member still has its old address, and its certificates have the new address as an
 /// additional SAN.</param>
-/// <param name="IsAnnounced">Whether an earlier, interrupted attempt has already written the member's new peer URL to etcd's member
-/// list.</param>
+/// <param name="IsAnnounced">Whether an interrupted run has already written the new peer URL to etcd's member list.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
 /// <summary>Moves a member to another IP address of the same host. The member keeps its data and restarts once.</summary>
@@ -31,8 +30,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
         var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
 
-        // The member is being moved to a new IP address, but etcd listens on the old address until the member restarts. The quorum guard
-        // must therefore query the member at the old address.
+        // etcd listens on the old address until it restarts, so the quorum guard must query it there.
         QuorumGuard quorumGuard = Context.With(state.Before).NewQuorumGuard();
         var restart = new Disruption(EtcdQuorumAction.Restart, old);
         return new($"Change the address of member {member} from {member.Address} to {moved.Member.Address}, restarting etcd once{servers}",

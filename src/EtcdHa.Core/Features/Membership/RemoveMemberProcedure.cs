@@ -5,8 +5,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>The observed state of a member that is being removed from the cluster.</summary>
-/// <param name="Id">The member's ID, or null if an interrupted earlier attempt has already removed the member from etcd's member
-/// list.</param>
+/// <param name="Id">Null if an interrupted run has already removed the member from etcd's member list.</param>
 internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
 
 /// <summary>

@@ -6,7 +6,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>The observed state of a member that is to be repaired by removing it from the cluster and adding it again.</summary>
+/// <summary>The observed state of a member that is being repaired.</summary>
 /// <param name="Leaving">The member as it is before the repair.</param>
 /// <param name="Joining">The replacement member, which may be on another host.</param>
 /// <param name="Listed">The member's entry in etcd's member list, or null if it has none.</param>
@@ -15,15 +15,12 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
     /// <summary>What is wrong with the data of a healthy member; null if the member is unhealthy or its data is intact.</summary>
     public string? DataFault { get; init; }
 
-    /// <summary>
-    /// Whether an earlier, interrupted repair has already started the replacement member. If true, only the remaining steps of joining the
-    /// cluster are run.
-    /// </summary>
+    /// <summary>Whether an interrupted run has already started the replacement member, which then only has to finish joining.</summary>
     public bool IsStarted { get; init; }
 
     /// <summary>
-    /// Whether an earlier, interrupted repair has already added the replacement member as a learner. If true, the preflight checks are
-    /// skipped, because the partly configured host would fail them.
+    /// Whether an interrupted run has already added the learner. The preflight is then skipped, because the partly configured host would
+    /// fail it.
     /// </summary>
     public bool HasPassedPreflight { get; init; }
 
@@ -66,7 +63,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
         ];
         return new(Summary(state),
         [
-            // Save a snapshot before the repair. Until the repaired member is a voter again, one more failure may cause a quorum loss.
+            // Until the repaired member is a voter again, one more failure may cause a quorum loss.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, Member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
             RecordChange(request.Record) with

@@ -5,8 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// A preflight check of the certificates that already exist on a host. Each certificate must match the one that the kubeadm HA etcd guide
-/// would create, and must be signed by the CA in the staging folder. The check reports each certificate that an installation would replace.
+/// Checks that the certificates on a host match the kubeadm guide and are signed by the staged CA. Reports each one that an installation
+/// would replace.
 /// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {

@@ -12,10 +12,7 @@ internal static class ClockCheck
     private static readonly TimeSpan WarningThreshold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// Checks the hosts' clocks, given one clock reading per host. Returns a list of check results for each host, in the same order as the
-    /// readings.
-    /// </summary>
+    /// <summary>Takes one sample per host, and returns each host's results in the same order.</summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];

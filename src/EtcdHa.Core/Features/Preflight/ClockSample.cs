@@ -7,16 +7,11 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <param name="Uncertainty">The maximum error of the offset: half of the network round-trip time.</param>
 internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
 {
-    /// <summary>
-    /// Returns a script that prints a host's current time. To measure the offset of the host's clock, EtcdHa runs this script twice in one
-    /// SSH round trip: at the start and at the end of a batch of scripts.
-    /// </summary>
+    /// <summary>Prints the host's time. It runs twice in one round trip, first and last.</summary>
     public static string Script(string when) => $"printf 'clock|%s\\n' \"$(date +%s.%N)\" # {when}";
 
-    /// <summary>Computes the offset of a host's clock from the times that the host printed during one SSH round trip.</summary>
-    /// <param name="times">The Unix times that the host printed, such as <c>1764150000.123456789</c>. BusyBox prints only whole
-    /// seconds.</param>
-    /// <returns>The clock offset and its uncertainty; null if the host reported no time.</returns>
+    /// <summary>Null if the host reported no time.</summary>
+    /// <param name="times">Unix times, such as <c>1764150000.123456789</c>. BusyBox prints only whole seconds.</param>
     public static ClockSample? Of(DateTimeOffset sent, DateTimeOffset answered, IReadOnlyList<string> times)
     {
         if (times.Count == 0 || Read(times[0]) is not { } first || Read(times[^1]) is not { } last)
@@ -39,8 +34,7 @@ internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
             return null;
         }
 
-        // If the host printed its time in whole seconds, the missing fraction is unknown. Assume half a second, so that the error is at
-        // most half a second.
+        // If the host printed whole seconds, assume a fraction of half a second, which keeps the error within half a second.
         bool hasFraction = parts is [_, { Length: 9 } digits] && digits.All(char.IsAsciiDigit);
         TimeSpan fraction = hasFraction
             ? TimeSpan.FromTicks(long.Parse(parts[1], CultureInfo.InvariantCulture) / 100)

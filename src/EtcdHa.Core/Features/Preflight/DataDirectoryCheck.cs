@@ -6,10 +6,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>
-/// Checks which member and cluster the data in an existing etcd data directory belongs to. This matters because etcd uses any data that it
-/// finds in the directory when it starts.
-/// </summary>
+/// <summary>Checks which member and cluster own an existing data directory, because etcd starts on any data that it finds.</summary>
 internal sealed class DataDirectoryCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)

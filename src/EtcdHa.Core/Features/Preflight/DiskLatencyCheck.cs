@@ -6,27 +6,24 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Measures the write latency of the disk that holds etcd's data directory. The check times up to 100 writes of 2300 bytes, each with
-/// fdatasync, and computes the 99th percentile. The write size comes from the fio test in the etcd documentation. That documentation
-/// recommends a 99th percentile below 10 ms. Because a single slow write may be an outlier, the check reports an error only if at least 10%
-/// of the writes take longer than etcd's heartbeat interval (100 ms).
+/// Times up to 100 synced writes of 2300 bytes on the data directory's disk, like the fio test in the etcd documentation, which recommends
+/// a 99th percentile below 10 ms. One slow write may be an outlier, so an error requires that at least 10% of the writes exceed the
+/// heartbeat interval.
 /// </summary>
 internal static class DiskLatencyCheck
 {
-    /// <summary>The timeout of the script that measures disk latency. If the script takes longer, the disk is not responding.</summary>
+    /// <summary>If the script takes longer, the disk is not responding.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Returns the script that measures disk write latency. The script runs for about 1.5 seconds. It preallocates its test file, as etcd
-    /// does for its write-ahead log. It reads the duration of each write from dd's output, so that the time to start dd is not counted. On
-    /// BusyBox, the script syncs with fsync instead of fdatasync.
+    /// The script runs for about 1.5 seconds. It preallocates its file, as etcd does for its write-ahead log, and reads each duration from
+    /// dd's output, so that starting dd is not counted. On BusyBox it uses fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result instead of the measured latency. If true, the
-    /// script first runs a quicker test that times the writes in batches of ten. The latency limit is 10 ms per write, so the disk passes
-    /// immediately if each whole batch takes less than 10 ms.</param>
+    /// <param name="isVerdictEnough">If true, a quicker test runs first: the disk passes without a measurement if every batch of ten writes
+    /// takes less than the 10 ms allowed for one write.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => DiskSpace.NearestFunction + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
@@ -73,8 +70,7 @@ internal static class DiskLatencyCheck
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];
     }
 
-    // Returns the advice for a slow disk. The suggested etcd heartbeat interval is longer than the measured disk sync time. The suggested
-    // election timeout is ten heartbeats, as etcd's tuning guide recommends.
+    // The suggested heartbeat is longer than the measured sync. The election timeout is ten heartbeats, as etcd's tuning guide recommends.
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);

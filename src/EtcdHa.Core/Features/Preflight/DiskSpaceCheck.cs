@@ -16,8 +16,7 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long InodeWarningThreshold = 1000;
     private const long InodeErrorThreshold = 50;
 
-    // Returns a query that measures the host's free disk space and the size of any existing etcd data. The size matters because a member
-    // that already has data on the disk needs less additional space.
+    // Existing data is measured too, because a member that has data needs less additional space.
     public HostQuery Query(PreflightSubject subject) => new($$"""
         member={{PosixShell.Quote(UnixPath.Join(subject.Topology.DataDirectory, "member"))}}
         if [ -d "$member" ]; then printf 'member-kib|%s\n' "$(du -sk -- "$member" | cut -f1)"; fi

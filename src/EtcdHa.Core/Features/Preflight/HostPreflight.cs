@@ -4,20 +4,17 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Runs all preflight checks on all hosts of a cluster, including connection tests between the hosts. Each host runs three scripts. The
-/// first script inspects the host, and starts a temporary listener on etcd's ports if those ports are free. The second script tests the
-/// connections to the other hosts, the container images and the disk. The third script stops the listener.
+/// Checks that the hosts can run etcd, before anything is installed. Most checks in this folder are an IHostCheck. Each host runs three
+/// scripts. The first inspects the host and starts a temporary listener on those of etcd's ports that are free. The second tests the
+/// connections to the other hosts, the images and the disk. The third stops the listener.
 /// </summary>
 internal static class HostPreflight
 {
-    /// <summary>Runs the preflight checks on the given hosts.</summary>
-    /// <param name="topology">The topology, with the initial-cluster-token from the staging folder.</param>
-    /// <param name="hosts">The hosts to check, one per member. Connections are tested between these hosts.</param>
-    /// <param name="cancellationToken">Cancels the checks. The temporary port listeners and files that the checks create are removed even
-    /// after cancellation.</param>
-    /// <returns>The check results, grouped by host. For each host, the most severe result comes first. If a host cannot be reached or
-    /// inspected, its result gives the reason, and the other hosts are still checked. The installation can proceed if no result has the
-    /// severity <see cref="EtcdCheckSeverity.Error"/>.</returns>
+    /// <summary>Temporary listeners and files are removed even after cancellation.</summary>
+    /// <param name="topology">Must have the initial-cluster-token from the staging folder.</param>
+    /// <param name="hosts">Connections are tested between these hosts.</param>
+    /// <returns>The results by host, the most severe first. A host that cannot be inspected has a result with the reason, and the others
+    /// are still checked. Only <see cref="EtcdCheckSeverity.Error"/> prevents an installation.</returns>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the etcd image cannot be determined.</exception>
     public static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
         EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, PreflightOptions options, TimeProvider clock, Action<string> progress,
@@ -44,7 +41,7 @@ internal static class HostPreflight
 
     private static string NewMarker() => TemporaryListener.MarkerPrefix + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
-    // Returns the etcd ports that one host must be able to connect to: the ports on every other host of the cluster.
+    // The ports that a host must reach: those of every other host.
     private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 

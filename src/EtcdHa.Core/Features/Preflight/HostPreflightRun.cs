@@ -11,8 +11,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
-    // How long to wait, after Ctrl+C, for the host to stop the temporary listener on etcd's ports. The wait is short, because the
-    // PowerShell prompt must return within 2 s.
+    // Short, because the prompt must return within 2 s of Ctrl+C.
     private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
     private static readonly IHostCheck[] Checks =
@@ -22,8 +21,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         new DataDirectoryCheck(), new CertificatesCheck(), new ManifestCheck(),
     ];
 
-    // The check results that are recorded while the host is being queried. The queue is concurrent, because two queries can run at the same
-    // time.
+    // Two queries can run at the same time.
     private readonly ConcurrentQueue<CheckResult> _results = [];
     private RemoteAnswer _probe = new(host.HostName, "");
     private RemoteAnswer _stopped = new(host.HostName, "");
@@ -64,10 +62,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
     }
 
-    /// <summary>
-    /// Tests the connections from this host to the other members, and checks the host's container images. Measures the disk latency at the
-    /// same time.
-    /// </summary>
+    /// <summary>Tests the connections and the images, and measures the disk latency at the same time.</summary>
     public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
     {
         if (Inspection is null)
@@ -89,11 +84,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         _probe = await probe;
     }
 
-    /// <summary>
-    /// Stops the temporary process that the preflight checks started on the host to test connections to etcd's ports. The process is
-    /// stopped even if a check has failed. If the SSH connection is lost, the process exits by itself after a timeout.
-    /// </summary>
-    /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
+    /// <summary>Runs even if a check has failed. If the SSH connection is lost, the listener exits by itself after a timeout.</summary>
+    /// <param name="isHurried">True after Ctrl+C: does not wait for an unresponsive host.</param>
     public async Task StopListenerAsync(bool isHurried)
     {
         if (host.Session is not null && (Inspection is null || Inspection.Value("listener-started") is not null))
@@ -106,13 +98,12 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             }
             catch (OperationCanceledException)
             {
-                // Ignore the timeout while stopping the temporary process that listens on etcd's ports. That process soon exits by itself
-                // anyway.
+                // The listener soon exits by itself.
             }
         }
     }
 
-    /// <summary>Returns whether a process listens on the given port of the member; null if the host could not be inspected.</summary>
+    /// <summary>Null if the host could not be inspected.</summary>
     public bool? IsListening(int port) => Inspection is null ? null
         : ListeningSocket.Read(Inspection).Any(
             s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port) && !_probe.Values("exited").Contains($"{s.ProcessId}"))
@@ -120,7 +111,6 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
 
     public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
 
-    /// <summary>Returns the results of this host's own preflight checks, and of its connection tests to the other hosts.</summary>
     public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
     {
         if (Inspection is null)
@@ -158,8 +148,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
     }
 
-    // Runs scripts on the host. An error is recorded as a failed check instead of being thrown, so that the results of the other checks are
-    // not lost.
+    // An error is recorded instead of being thrown, so that the results of the other checks are not lost.
     private async Task<RemoteAnswer> RunAsync(
         EtcdHostCheckKind? kind, string what, IEnumerable<string> scripts, TimeSpan timeout, CancellationToken cancellationToken)
     {

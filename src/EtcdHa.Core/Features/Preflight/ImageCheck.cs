@@ -15,13 +15,10 @@ internal static class ImageCheck
 {
     private const EtcdHostCheckKind Kind = EtcdHostCheckKind.Image;
 
-    // The prefix with which the image check's shell script marks its output lines about the pod sandbox (pause) image.
+    // The prefix of the output lines about the sandbox (pause) image.
     private const string Sandbox = "sandbox-";
 
-    /// <summary>
-    /// Returns the shell script that checks whether a host has the etcd and sandbox images. The script is empty if the host has no usable
-    /// tool for listing images.
-    /// </summary>
+    /// <summary>Empty if the host has no usable tool for listing images.</summary>
     public static string Script(PreflightSubject subject, HostAnswer inspection)
     {
         if (ToolOf(subject, inspection) is not { Tool: { } tool } found)
@@ -46,10 +43,7 @@ internal static class ImageCheck
         return result with { Target = image };
     }
 
-    /// <summary>
-    /// Returns the preflight result for the pod sandbox (pause) image on a host. Returns no result if the image name is unknown, or if the
-    /// host has no tool that can list images.
-    /// </summary>
+    /// <summary>Empty if the name of the sandbox (pause) image is unknown, or if the host has no tool for listing images.</summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
         => ToolOf(subject, inspection) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
             ? [Evaluate(
@@ -105,10 +99,7 @@ internal static class ImageCheck
             : (registry[..colon].Trim('[', ']'), registry[(colon + 1)..]);
     }
 
-    /// <summary>
-    /// Compares the etcd image digests of all hosts. If a host's digest differs from the most common digest, changes that host's check
-    /// result to a warning.
-    /// </summary>
+    /// <summary>Changes a host's result to a warning if its digest of the etcd image differs from the most common one.</summary>
     public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
     {
         string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;

@@ -11,12 +11,10 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {
-    // The number of inotify instances that the kubelet needs: one each for manifests, volume plugins, plugin sockets, the serving
-    // certificate and cgroups.
+    // One each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
     private const int KubeletInstances = 5;
 
-    // Read the inotify limits with cat. The shell's read builtin would not work: it reads one byte at a time, and these /proc files return
-    // data only for the first read.
+    // The read builtin cannot replace cat: it reads one byte at a time, and these /proc files return data only for the first read.
     public HostQuery Query(PreflightSubject subject) => new("""
         set -- $(cat /proc/sys/fs/inotify/max_user_instances /proc/sys/fs/inotify/max_user_watches)
         used=$(find /proc/[0-9]*/fd -user 0 -lname 'anon_inode:*inotify*' 2>/dev/null | wc -l)
@@ -36,8 +34,7 @@ internal sealed class InotifyCheck : IHostCheck
             yield break;
         }
 
-        // A running kubelet already has the inotify resources that it needs, so warn about low inotify limits only if the kubelet is not
-        // running. The kubelet and systemd each watch every cgroup, so max_user_watches must be at least twice the number of cgroups.
+        // A running kubelet already has its instances and watches. The kubelet and systemd each watch every cgroup.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
                 Kind,

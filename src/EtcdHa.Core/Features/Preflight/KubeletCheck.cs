@@ -28,8 +28,7 @@ internal sealed class KubeletCheck : IHostCheck
             ];
     }
 
-    // Reports a stopped kubelet as an error only if the kubelet has already been configured to run etcd. A kubelet that was just installed
-    // from a package has no configuration yet, so it is normal for it to crash-loop.
+    // A kubelet that was just installed from a package has no configuration, so it is normal for it to crash-loop.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
         string state = $"{unit.ActiveState}, {unit.SubState}";

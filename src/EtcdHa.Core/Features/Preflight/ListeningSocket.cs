@@ -7,13 +7,12 @@ namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>A listening TCP socket.</summary>
 /// <param name="Address">The local address; null for all addresses.</param>
-/// <param name="ProcessId">The ID of the listening process; null if unknown.</param>
+/// <param name="ProcessId">Null if unknown.</param>
 internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int? ProcessId)
 {
     public static IEnumerable<ListeningSocket> Read(RemoteAnswer answer)
         => answer.Values("ss").Select(ReadSs).Concat(answer.Values("tcp").Select(ReadProc)).OfType<ListeningSocket>();
 
-    /// <summary>Returns whether this socket prevents another process from listening on the given address and port.</summary>
     public bool ConflictsWith(IPAddress address, int port) => Port == port && (Address is null || Address.Equals(address));
 
     /// <summary>
@@ -54,8 +53,7 @@ internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int
         return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
-    // Parses a local address from the output of ss, such as "127.0.0.53%lo" or "[fe80::1]%eth0". Returns null for a wildcard address: "*",
-    // "0.0.0.0" or "[::]".
+    // ss prints addresses such as "127.0.0.53%lo" and "[fe80::1]%eth0". Null for a wildcard: "*", "0.0.0.0" or "[::]".
     private static IPAddress? AddressOf(string text)
         => IPAddress.TryParse(text.Split('%')[0].Trim('[', ']'), out IPAddress? address) ? Specific(address) : null;
 

@@ -4,9 +4,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>
-/// The preflight check of a host's name and cgroup version. The host name matters because it becomes part of the etcd pod's name.
-/// </summary>
+/// <summary>Checks the host's cgroup version and its name, which becomes part of the etcd pod's name.</summary>
 internal sealed class NodeCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => KubeletFacts.Query;

@@ -11,8 +11,7 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
-    // Returns a script that finds the processes that listen on etcd's ports. From the command line of an etcd process, the script reports
-    // only the member name and the data directory, because other arguments may contain secrets.
+    // Of an etcd's command line, the script reports only the name and the data directory, because other arguments may contain secrets.
     public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
         owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
         ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
@@ -65,13 +64,12 @@ internal sealed class PortCheck : IHostCheck
         ];
     }
 
-    // Returns the addresses that the member will listen on, grouped by port. One port can have several addresses: etcd may listen on the
-    // metrics port at more than one address.
+    // One port can have several addresses, as the metrics port may.
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // Returns the processes that listen on the host's ports, and marks the process that is this member's etcd. That process must have the
-    // member's name and data directory on its command line. It must also run as root or as the owner of the data directory.
+    // The member's own etcd has the member's name and data directory on its command line, and runs as root or as the owner of that
+    // directory.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

@@ -1,26 +1,18 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>
-/// Shell functions that several preflight checks share. The script of each check includes only the functions that it uses.
-/// </summary>
+/// <summary>Shell functions that several preflight checks share.</summary>
 internal static class PreflightFunctions
 {
-    /// <summary>The timeout, in seconds, of a preflight check's TCP connection test.</summary>
     public const string ConnectSeconds = "3";
 
-    /// <summary>
-    /// Defines the shell function <c>last_line</c>, which prints the last line of its input. The function replaces '|' and carriage returns
-    /// with spaces, so that the line fits into one field of a script's '|'-separated output.
-    /// </summary>
+    /// <c>last_line</c> replaces '|' and carriage returns with spaces, so that the line fits into one field of the output.
     public const string LastLine = """
         last_line() { tail -n 1 | tr '|\r' '  '; }
 
         """;
 
-    /// <summary>
-    /// Defines the shell function <c>connect HOST PORT</c>, which tries to open a TCP connection. The function prints the exit code and the
-    /// error message of the attempt. It omits the extra "Invalid argument" line that bash prints after the real error.
-    /// </summary>
+    /// <c>connect HOST PORT</c> prints the exit code and the error message of a TCP connection attempt. It omits the "Invalid argument"
+    /// line that bash prints after the real error.
     public const string Connect = LastLine + $$"""
         connect() {
             python='import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])))'

@@ -8,15 +8,10 @@ namespace EtcdHa.Core.Features.Preflight;
 internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
-    /// <summary>
-    /// The facts that were already read from this host while the installation plan was created; null if the host has not been inspected
-    /// yet.
-    /// </summary>
+    /// <summary>What the planner has already read from this host; null if it has not inspected the host.</summary>
     public HostAnswer? Known { get; init; }
 
-    /// <summary>Connects to a member's host. A connection error is returned in the result instead of being thrown.</summary>
-    /// <param name="nameOf">Returns the name of the member's SSH target. If this function throws, the error is also returned in the
-    /// result.</param>
+    /// <summary>An error of <paramref name="nameOf"/> or of the connection is returned in the result instead of being thrown.</summary>
     public static async Task<PreflightHost> OpenAsync(
         EtcdMember member, ExpectedFiles expected, Func<EtcdMember, string> nameOf, Func<EtcdMember, Task<HostSession>> open)
     {

@@ -3,7 +3,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The input of a preflight check: the host, its member, the files expected on the host, and the preflight options.</summary>
+/// <summary>The input of a preflight check.</summary>
 internal sealed record PreflightSubject(
     EtcdTopology Topology, EtcdMember Member, string HostName, ExpectedFiles Expected, PreflightOptions Options, DateTimeOffset Now)
     : MemberTarget(Topology, Member, HostName, Expected.StagingPath ?? "");

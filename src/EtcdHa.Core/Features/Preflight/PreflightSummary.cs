@@ -3,9 +3,7 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Sorts and summarizes the results of the preflight checks, so that an operator sees the problems first.</summary>
 internal static class PreflightSummary
 {
-    /// <summary>
-    /// Sorts the preflight results of one cluster by severity, with errors first. Results of equal severity keep their order.
-    /// </summary>
+    /// <summary>Errors come first. Results of equal severity keep their order.</summary>
     public static IReadOnlyList<EtcdHostCheck> Detailed(IEnumerable<EtcdHostCheck> checks)
         => [.. checks.OrderByDescending(check => check.Severity)];
 

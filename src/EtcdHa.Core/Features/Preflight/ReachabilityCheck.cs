@@ -9,16 +9,13 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <param name="IsListening">Whether etcd or a temporary listener listens on the port; null if the host could not be inspected.</param>
 internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsListening)
 {
-    /// <summary>The member name and port, such as <c>infra1:2380</c>.</summary>
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Member.Name}:{Port}");
 }
 
 /// <summary>Tests real TCP connections from one host to the client and peer ports of all other hosts.</summary>
 internal static class ReachabilityCheck
 {
-    /// <summary>Returns a shell script that tests a TCP connection to each given member port.</summary>
-    /// <param name="endpoints">The members and ports to connect to. Each member is contacted at the address that its etcd peers
-    /// use.</param>
+    /// <summary>Connects to each member at the address that its peers use.</summary>
     public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => PreflightFunctions.Connect + $$"""
         reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
         {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
@@ -46,10 +43,7 @@ internal static class ReachabilityCheck
 
     private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
 
-    /// <summary>
-    /// Parses the output of the TCP connection tests that <see cref="Script"/> ran on one host. Returns one check result for each tested
-    /// member port.
-    /// </summary>
+    /// <summary>Returns one result per endpoint from the output of <see cref="Script"/>.</summary>
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
     {
         ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);
@@ -82,13 +76,11 @@ internal static class ReachabilityCheck
                 "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'.");
     }
 
-    /// <summary>Returns the reason why a TCP connection test failed, based on the test command's exit code and output.</summary>
     public static string DescribeFailure(string code, string output)
         => IsTimeout(code, output) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(output);
 
     /// <summary>
-    /// Extracts the reason from a command's error message by taking the text after the last colon. For example, the reason in "mkdir:
-    /// cannot create directory 'x': Permission denied" is "Permission denied".
+    /// The text after the last colon, such as "Permission denied" in "mkdir: cannot create directory 'x': Permission denied".
     /// </summary>
     public static string Reason(string output)
         => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];

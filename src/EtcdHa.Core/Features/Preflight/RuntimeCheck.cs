@@ -6,15 +6,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>
-/// The preflight check of the container runtime that the kubelet will use. It also checks that the runtime and the kubelet use the same
-/// cgroup driver.
-/// </summary>
+/// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    // Returns a host query that reads the cgroup driver from the kubelet's existing configuration. The driver can be set in the kubelet's
-    // configuration file and in the --cgroup-driver flag. The flag overrides the file, so the query prints the flag's value last, and the
-    // last printed value is used.
+    // The flag --cgroup-driver overrides the configuration file, so its value is printed last, and the last value is used.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
         for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi

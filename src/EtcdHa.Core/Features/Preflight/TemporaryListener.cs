@@ -8,9 +8,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Listens on a member's client and peer ports while etcd does not use them, so that the other hosts can test whether they can connect. The
-/// listener is the program systemd-socket-activate, which every host with systemd has. For each connection, the listener runs the command
-/// <c>true</c> and disconnects. If EtcdHa does not stop the listener, it exits by itself after <see cref="MaxLifetime"/>.
+/// Listens on a member's client and peer ports while etcd does not use them, so that the other hosts can test their connections. It uses
+/// systemd-socket-activate, which every host with systemd has, and runs <c>true</c> for each connection.
 /// </summary>
 internal static class TemporaryListener
 {
@@ -18,15 +17,13 @@ internal static class TemporaryListener
     public const string MarkerPrefix = "etcdha-preflight-";
 
     /// <summary>
-    /// How long the temporary TCP listener on etcd's ports may run before it exits by itself. This limit frees the ports even if the
-    /// workstation crashes or the SSH connection is lost.
+    /// The listener then exits by itself, which frees the ports even if the workstation crashes or the connection is lost.
     /// </summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Returns a script that starts a temporary TCP listener on the member's client and peer ports, and prints those ports. If the host has
-    /// an etcd manifest, no listener is started, so that the ports stay free for etcd. The listener is started with setsid, so that it
-    /// keeps running after sudo has exited.
+    /// Starts the listener and prints its ports. A host with an etcd manifest gets no listener, so that the ports stay free for etcd.
+    /// setsid keeps the listener running after sudo has exited.
     /// </summary>
     public static string Script(PreflightSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0
@@ -56,10 +53,7 @@ internal static class TemporaryListener
 
         """;
 
-    /// <summary>
-    /// Returns a script that stops the temporary TCP listener on etcd's ports and waits for it to exit. The script prints whether the
-    /// listener was still running.
-    /// </summary>
+    /// <summary>Stops the listener, waits for it to exit, and prints whether it was still running.</summary>
     public static string StopScript(string marker) => HostProcesses.MarkedFunction([marker]) + """
         was=ended signal=TERM tries=0
         ids=$(marked)
@@ -88,7 +82,7 @@ internal static class TemporaryListener
     public static int[] Ports(PreflightSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];
 
-    // Formats the member's IP address as /proc/net/tcp does: in hex, as four-byte words in host byte order.
+    // The format of /proc/net/tcp: hex, as four-byte words in host byte order.
     private static string Address(EtcdMember member)
         => Convert.ToHexString([.. IPAddress.Parse(member.Address).GetAddressBytes().Chunk(4).SelectMany(Enumerable.Reverse)]);
 

@@ -7,17 +7,15 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that root can write to the directories that the installation uses, and that the SSH user can write to their home directory. The
-/// check creates and removes a temporary directory and file. Reading the file mode would not be enough, because mount options, file
-/// attributes or security modules can also block writes. The check writes nothing to the static pod manifest folder, because the kubelet
-/// would try to run any file in that folder.
+/// Checks that root can write to the installation's directories, and the SSH user to their home directory. It creates and removes a file,
+/// because mount options, attributes or security modules can block writes whatever the mode. It writes nothing to the manifest folder,
+/// where the kubelet would try to run the file.
 /// </summary>
 internal sealed class WritablePathCheck : IHostCheck
 {
     private const string Home = "~";
 
-    // To check that the manifest folder is writable, the script runs the external test program ("env test"). The shell's built-in test is
-    // not used, because in BusyBox it always reports that root can write.
+    // "env test" runs the external program, because BusyBox's built-in test always reports that root can write.
     public HostQuery Query(PreflightSubject subject) => new(DiskSpace.NearestFunction + PreflightFunctions.LastLine + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe= as=

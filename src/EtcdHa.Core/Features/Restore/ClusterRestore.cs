@@ -21,10 +21,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>
-/// Implements the individual steps of a cluster restore for <see cref="RestoreProcedure"/>. Each step can safely be repeated after an
-/// interruption.
-/// </summary>
+/// <summary>The actions of <see cref="RestoreProcedure"/>. Each is safe to repeat after an interruption.</summary>
 internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
 {
     private readonly long _start = context.Clock.GetTimestamp();
@@ -48,12 +45,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"
             + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}"));
 
-    /// <summary>
-    /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
-    /// inspects the hosts.
-    /// </summary>
-    /// <exception cref="EtcdClusterException">The restore is not possible. The error ID is <c>ClusterNameMismatch</c>,
-    /// <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c> or <c>RestoreWithoutQuorum</c>.</exception>
+    /// <summary>Opens the snapshot or the surviving member, and inspects the hosts.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
+    /// <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreCa ca = RequireValidRequest();
@@ -134,8 +128,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     /// <summary>
-    /// Writes a marker file on each host, so that an interrupted restore can be resumed. If the cluster is restored from a surviving
-    /// member, this method runs before that member is stopped.
+    /// Writes the mark on each host, so that an interrupted restore can be resumed. Runs before a surviving member is stopped.
     /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -250,11 +243,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(state, state.Pending, (_, _, restorer, token) => restorer.SwapAsync(token), cancellationToken);
     }
 
-    /// <summary>
-    /// Saves the restored cluster's topology in the staging folder and the topology file. Also records on each host that its restored
-    /// member has started.
-    /// </summary>
-    /// <returns>The topology of the restored cluster.</returns>
+    /// <summary>Marks the restored members as started, and saves and returns the restored cluster's topology.</summary>
     public async Task<EtcdTopology> RecordAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdTopology desired = state.Desired;
@@ -306,20 +295,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     /// <summary>
-    /// Finishes a restore. Deletes the temporary files on the hosts, takes a backup if the cluster has a backup schedule, and outputs the
-    /// result of the restore.
+    /// Deletes the working folders, takes a backup if there is a schedule, and reports the result. A resumed restore reports
+    /// <c>RestoreAlreadyFinished</c> instead if clients have already written, because the data then no longer equals the snapshot.
     /// </summary>
-    /// <remarks>
-    /// If an interrupted restore is resumed after clients have already written to the restored cluster, the cluster's data no longer equals
-    /// the snapshot. This method then reports the error <c>RestoreAlreadyFinished</c>.
-    /// </remarks>
     public async Task CleanUpAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // Get the etcd revision of the snapshot from which the cluster was restored. If the snapshot is not on the workstation, use the
-        // copy in the temporary restore folder on a host. An interrupted restore may already have deleted that folder on some hosts, so
-        // choose a host that still has it.
+        // A snapshot that is not on the workstation is read on a host. An interrupted restore may have deleted the working folder on some
+        // hosts, so choose one that still has it.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -365,10 +349,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public void Dispose() => _snapshot?.Dispose();
 
-    /// <summary>
-    /// Verifies that etcd's member list contains exactly the members of the restored cluster's topology, and that none of them is a
-    /// learner.
-    /// </summary>
+    /// <summary>Requires that etcd's member list has exactly the topology's members, and no learner.</summary>
     /// <exception cref="EtcdClusterException"><c>RestoreMemberListMismatch</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
@@ -385,14 +366,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // Returns an ID that identifies a cluster restore. A later command uses the ID to recognize an interrupted restore and resume it. The
-    // ID includes the name of the etcd image, because different images can produce different data from the same snapshot. The data differs
-    // because only some etcd versions can raise the etcd revision during a restore.
+    // Identifies a restore, so that a later run can resume it. The ID includes the image, because only some etcd versions can raise the
+    // revision, so images can build different data from the same snapshot.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
-    // Returns a copy of the topology with the given initial-cluster-token, and with the cluster ID computed from that token. The cluster ID
-    // marks the cluster as existing. Without the ID, a member that later loses its data could bootstrap a separate cluster.
+    // The cluster ID marks the cluster as existing. Without it, a member that later loses its data could bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token, string? uid)
     {
         EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
@@ -400,8 +379,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null) };
     }
 
-    // Looks on the hosts for an interrupted restore that used the same source (a snapshot or a surviving member) as the current restore.
-    // Returns the state from which to resume the interrupted restore, or null if there is none that can be resumed.
+    // Returns the state from which to resume an interrupted restore of the same source; null if none can be resumed.
     private static RestoreState? Resumed(RestoreState state, string? uid)
     {
         RestoreRecord[] marks =
@@ -414,9 +392,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // An interrupted restore may have started etcd on some restored members while other members were not yet restored. Such a restore
-        // must not be resumed. The remaining members would get the same cluster ID as the members that already ran, but older data. Return
-        // null in that case, so that the restore starts again from the beginning.
+        // If some restored members have run while others are not restored yet, the restore must start again. The others would get the same
+        // cluster ID, but older data.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token, uid) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -483,8 +460,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
     }
 
-    // Inspects the hosts again just before the restore stops members, and checks that stopping them is still safe. This second inspection
-    // is needed because the cluster may have regained its quorum while the snapshot to restore was being uploaded.
+    // The cluster may have regained its quorum during the upload, so the hosts are inspected again just before the members stop.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
@@ -507,10 +483,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             session, target.Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
     }
 
-    // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
-    // starts. If an interrupted restore saved both revisions on the hosts, this method returns the saved values. If no revisions were
-    // saved, this method computes them from the members' old data and caches them. Call this method at least once before the restore moves
-    // the old data aside.
+    // Returns the revisions that an interrupted restore saved on the hosts, or computes them from the old data and caches them. Must be
+    // called at least once before the old data is moved aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

@@ -24,9 +24,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
     /// <summary>
-    /// Creates the folder on the host in which a cluster restore builds the new etcd data. Also writes a marker file there that identifies
-    /// the current restore. If a different restore left files in the folder, those files are deleted. If the folder already exists but was
-    /// not created by EtcdHa, the existing folder is renamed first.
+    /// Creates the working folder, with a mark that identifies this restore. The files of another restore are deleted, and a folder that
+    /// EtcdHa did not create is renamed.
     /// </summary>
     public Task MarkAsync(string source, RestoreRevisions revisions, bool isDamaged, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
@@ -46,8 +45,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Prepares a restore from this member's own etcd database: creates a hard link named snapshot.db that points to the database file.
-    /// etcd must already be stopped and must stay stopped, so that the database no longer changes.
+    /// Hard-links the member's database as snapshot.db. etcd must be stopped and stay stopped, so that the database no longer changes.
     /// </summary>
     public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
         "keep the member's data",
@@ -55,9 +53,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes the files of an earlier, interrupted restore from the host if they came from a snapshot whose checksum is not
-    /// <paramref name="sha256"/>. This can happen when the cluster is restored from a surviving member's database, because that database
-    /// may have changed since the interruption.
+    /// Deletes the files of an interrupted restore unless their snapshot has the checksum <paramref name="sha256"/>. A surviving member's
+    /// database may have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(string sha256, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",
@@ -113,10 +110,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             LongTime, cancellationToken);
     }
 
-    /// <summary>
-    /// Renames the member's old etcd data to keep it as a backup, and moves the restored data into the data directory. etcd must be
-    /// stopped.
-    /// </summary>
+    /// <summary>Renames the old data, and moves the restored data into its place. etcd must be stopped.</summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: etcd is still running, and nothing was moved.</exception>
     public async Task SwapAsync(CancellationToken cancellationToken)
     {
@@ -152,8 +146,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     }
 
     /// <summary>
-    /// Creates a marker file in the restore's working folder on the host. The marker tells a resumed restore that members may already be
-    /// running with the restored data. Does nothing if an earlier, interrupted attempt has already deleted the working folder.
+    /// Records for a resumed restore that members may already be running with the restored data. Does nothing if the working folder has
+    /// already been deleted.
     /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
         "record that the restored members are starting",

@@ -45,8 +45,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         .. On(s => s is { HasAdminConfig: true, NeedsEndpoints: false }, $"update {KubeadmConfigMap.Name}, if it has outdated endpoints"),
     ];
 
-    /// <summary>The message that tells the operator which Kubernetes components still have to be restarted after the etcd
-    /// restore.</summary>
+    /// <summary>The message about the Kubernetes components that the operator still has to restart.</summary>
     public string Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
             : HasFailed ? "No API server has been restarted successfully. "
@@ -147,8 +146,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Restarts the API servers one at a time. Failed restarts are collected and reported through <see cref="Failure"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // Restart every API server, even if no other API server is ready and the restart causes an outage. Without a restart, the API
-        // server's cache would keep data from before the restore, which is worse than a short outage.
+        // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
         Server[] restarted = [.. _servers.Where(s => _restarted.Contains(s.HostName))];

@@ -28,8 +28,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     }
 
     /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>: the cluster has a quorum. <c>QuorumRecoverable</c>: the cluster
-    /// could regain its quorum.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);

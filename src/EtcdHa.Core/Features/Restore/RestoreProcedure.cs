@@ -10,10 +10,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Rebuilds or rolls back a cluster. The data comes from a snapshot or from one surviving member. First, the restored data is
-/// written to every host, next to the host's old data. Then the old members are stopped, and the restored data replaces their old data. The
-/// restored cluster has a new initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual
-/// steps of the restore.
+/// Rebuilds or rolls back a cluster from a snapshot or from one surviving member. The restored data is first built on every host, beside
+/// the old data. Then the old members are stopped, and the data is swapped. The restored cluster has a new initial-cluster-token, so no old
+/// member can join it. <see cref="ClusterRestore"/> has the actions.
 /// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
 {
@@ -64,8 +63,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
-            // Disable the members that have no data before stopping the members that have data. In the opposite order, the members without
-            // data would be left running alone and would bootstrap a new, empty cluster.
+            // Members without data must stop first. If they were left running alone, they would bootstrap a new, empty cluster.
             new("disable-empty-members", "Prevent members that have no data from starting")
             {
                 Pending = Change.On([.. empty, .. state.OldHosts.Empty], Stop),

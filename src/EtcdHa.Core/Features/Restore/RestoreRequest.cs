@@ -1,8 +1,7 @@
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// The operator's options for restoring a cluster. The data comes from the snapshot file in <see cref="SnapshotPath"/>. If that path is not
-/// set, the data comes from the surviving member named in <see cref="Survivor"/>.
+/// The operator's options for a restore. The data comes from <see cref="SnapshotPath"/> or, if that is null, from <see cref="Survivor"/>.
 /// </summary>
 /// <param name="ClusterName">The cluster name that the operator typed to confirm the restore.</param>
 internal sealed record RestoreRequest(string ClusterName)
@@ -10,7 +9,7 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>The absolute path of the snapshot to restore.</summary>
     public string? SnapshotPath { get; init; }
 
-    /// <summary>The name of a surviving member. If no snapshot file is given, the cluster is restored from this member's data.</summary>
+    /// <summary>The name of the member whose data is restored.</summary>
     public string? Survivor { get; init; }
 
     /// <summary>The names of members whose hosts are permanently lost.</summary>
@@ -23,8 +22,7 @@ internal sealed record RestoreRequest(string ClusterName)
     public string? SourceCluster { get; init; }
 
     /// <summary>
-    /// Whether to restore the cluster even if the topology's etcd version is too old to support the restore option --bump-revision. That
-    /// option raises the etcd revision of the restored data. Without the option, clients can see the revision decrease.
+    /// Whether the restore accepts an etcd that is too old for --bump-revision. Clients can then see the revision decrease.
     /// </summary>
     public bool MayKeepRevision { get; init; }
 

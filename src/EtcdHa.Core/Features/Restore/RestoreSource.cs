@@ -5,19 +5,14 @@ using EtcdHa.Core.Host.Files;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The data that a cluster is restored from: a snapshot on the workstation, or the database of a surviving member.</summary>
-/// <param name="Id">The SHA-256 of the snapshot file, or the name of the surviving member. This value identifies the data when an
-/// interrupted restore is resumed.</param>
+/// <param name="Id">The snapshot's SHA-256, or the surviving member's name. A resumed restore recognizes its data by it.</param>
 internal sealed record RestoreSource(string Id)
 {
     private IReadOnlySet<EncryptionKey>? _encryptionKeys;
 
-    /// <summary>
-    /// The open file with the data to restore. When the data comes from a surviving member, this is null until that member's database has
-    /// been downloaded.
-    /// </summary>
+    /// <summary>The open file with the data. For a surviving member, null until its database has been downloaded.</summary>
     public FileStream? File { get; init; }
 
-    /// <summary>The information that was read from the snapshot in <see cref="File"/>.</summary>
     public EtcdSnapshot? Content { get; init; }
 
     /// <summary>The backup that the snapshot is part of; null if there is none.</summary>
@@ -38,10 +33,7 @@ internal sealed record RestoreSource(string Id)
             : throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, string.Join("; ", found.Findings)) { Subject = found };
     }
 
-    /// <summary>
-    /// Downloads the etcd database of the member from which the cluster is restored. The downloaded copy gets the same integrity checks as
-    /// a snapshot file.
-    /// </summary>
+    /// <summary>Downloads the surviving member's database, and verifies it like a snapshot.</summary>
     /// <param name="folder">The workstation folder for the temporary copy. The copy occupies disk space until the caller closes
     /// <see cref="File"/>.</param>
     /// <exception cref="EtcdHaException"><c>SurvivorDataCorrupt</c>, <c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>.</exception>
@@ -78,6 +70,5 @@ internal sealed record RestoreSource(string Id)
             ? new KeyHistory(File!, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken).EncryptionKeys()
             : new HashSet<EncryptionKey>();
 
-    /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
 }

@@ -6,8 +6,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
-/// <param name="Desired">The topology of the restored cluster. It has a new initial-cluster-token and a new cluster ID. If an interrupted
-/// restore is resumed, the token and the ID from the interrupted attempt are reused.</param>
+/// <param name="Desired">The restored cluster's topology, with a new initial-cluster-token and cluster ID, or those of a resumed
+/// restore.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(
     EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
@@ -41,9 +41,8 @@ internal sealed record RestoreState(
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. If the restore copies the data of a surviving member, that data can keep changing
-    /// until the surviving member itself is restored. Until then, the copies may be outdated, so this list also includes the members that
-    /// already have a copy.
+    /// The members whose data still has to be restored. A survivor's data can change until the survivor itself is restored, so until then
+    /// this includes the members that already have a copy.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
@@ -65,10 +64,7 @@ internal sealed record RestoreState(
     public bool IsRestored(EtcdMember member)
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
-    /// <summary>
-    /// Returns the progress record that the current restore saved on a member's host. Returns null if the host has no record, or has the
-    /// record of a different restore.
-    /// </summary>
+    /// <summary>Returns this restore's record on a member's host; null if the host has none, or has that of another restore.</summary>
     public RestoreRecord? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Restore is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
 }

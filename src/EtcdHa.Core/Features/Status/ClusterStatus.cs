@@ -4,7 +4,10 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Builds the status of a cluster from the observed facts and their diagnosis. Has no side effects.</summary>
+/// <summary>
+/// Builds the status of a cluster from its facts and their diagnosis, without I/O. <c>ClusterStatusReader</c> collects the facts. The rest
+/// of this folder presents a status as text, as an HTML report, for monitoring, or as the next steps in an error.
+/// </summary>
 internal static class ClusterStatus
 {
     public static EtcdClusterStatus Of(ClusterFacts facts)
@@ -43,7 +46,7 @@ internal static class ClusterStatus
     private static EtcdFinding WithAction(EtcdFinding note)
         => note.Actions is [var action, ..] ? note with { Evidence = $"{note.Evidence}. {StatusSummary.Line(action)}" } : note;
 
-    // Returns one text for each finding. Members that have the same evidence share one text.
+    // Members that have the same evidence share one text.
     private static string[] Describe(IEnumerable<EtcdFinding> findings) =>
     [
         .. findings.GroupBy(f => f.Evidence).Select(

@@ -14,14 +14,14 @@ namespace EtcdHa.Core.Features.Status;
 /// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
 internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetResolver targets, StatusOptions options, TimeProvider clock)
 {
-    /// <summary>Queries the status of one cluster. If the query fails, the status has the state Unknown and gives the reason.</summary>
+    /// <summary>If the query fails, the status has the state Unknown and gives the reason.</summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Limits.Cluster);
         try
         {
-            // Use WaitAsync, so that the timeout applies even if the status query ignores its cancellation token.
+            // WaitAsync enforces the timeout even if the query ignores its cancellation token.
             return ClusterStatus.Of(await ReadFactsAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token));
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -9,7 +9,7 @@ internal static class ReportHtml
 {
     private static readonly Markup Style = new(ReportResource.Read("report.css"));
 
-    /// <summary>Returns the report as an HTML page, with LF line endings.</summary>
+    /// <summary>Returns the page with LF line endings.</summary>
     /// <param name="author">Who creates the report, and where, such as "ada on ws1".</param>
     public static string Write(EtcdClusterStatus status, string author, string moduleVersion)
     {

@@ -14,8 +14,7 @@ internal static class ReportJson
     };
 
     /// <summary>
-    /// Returns a report as JSON text, with LF line endings and a final newline. Characters that are special in HTML are escaped, so that
-    /// the JSON can be embedded in an HTML page.
+    /// Has LF line endings and a final newline. HTML's special characters are escaped, so that a page can embed the JSON.
     /// </summary>
     public static string Write<T>(T report) => JsonSerializer.Serialize(report, Options).ReplaceLineEndings("\n") + "\n";
 

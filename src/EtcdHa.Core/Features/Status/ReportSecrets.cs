@@ -7,7 +7,7 @@ internal static partial class ReportSecrets
 {
     private const string Redacted = "(redacted)";
 
-    /// <summary>Formats an extra etcd argument as <c>name=value</c>. Passwords are redacted, including passwords inside a URL.</summary>
+    /// <summary>Returns <c>name=value</c> with passwords redacted, also inside a URL.</summary>
     public static string Argument(EtcdNameValue argument) => argument.Name + "=" + (SecretName().IsMatch(argument.Name)
         ? Redacted
         : UserInformation().Replace(argument.Value, "://" + Redacted + "@"));

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>The status of clusters in Prometheus' text format.</summary>
 internal static class StatusMetrics
 {
-    // The Prometheus metrics of a cluster. A metric whose value is unknown (null) is left out of the output.
+    // A metric whose value is unknown (null) is left out.
     private static readonly (string Name, string Help, Func<EtcdClusterStatus, double?> Value)[] All =
     [
         ("state", "0 Ok, 1 Degraded, 2 AtRisk, 3 Unknown, 4 NoQuorum.", s => (int)s.State),
@@ -29,8 +29,8 @@ internal static class StatusMetrics
     ];
 
     /// <summary>
-    /// Formats the status of clusters as Prometheus metrics. Two clusters can have the same name and address, for example at different
-    /// sites. In that case, only the less healthy cluster is included, because node_exporter rejects a file with duplicate samples.
+    /// Of two clusters with the same name and address, for example at different sites, only the less healthy one is included, because
+    /// node_exporter rejects a file with duplicate samples.
     /// </summary>
     public static IEnumerable<string> Lines(IEnumerable<EtcdClusterStatus> clusters)
     {

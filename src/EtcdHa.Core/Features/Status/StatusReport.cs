@@ -6,10 +6,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Formats the status of one or more clusters for a monitoring system. The cluster in the worst state is listed first.</summary>
 internal static class StatusReport
 {
-    /// <summary>
-    /// Formats the status of clusters in one of the export formats. Returns the text, without a final newline, and the exit code that a
-    /// monitoring plugin should use.
-    /// </summary>
+    /// <summary>Returns the text, without a final newline, and the exit code for a monitoring plugin.</summary>
     /// <exception cref="EtcdTopologyException"><c>SingleClusterRequired</c>: an HTML report needs exactly one cluster.</exception>
     public static (string Text, int ExitCode) For(EtcdStatusFormat format, IEnumerable<EtcdClusterStatus> clusters)
     {
@@ -23,20 +20,14 @@ internal static class StatusReport
         }, ExitCode(sorted));
     }
 
-    /// <summary>
-    /// Returns the client URL of the cluster's first member. The status report uses this URL to distinguish clusters that have the same
-    /// name.
-    /// </summary>
+    /// <summary>Distinguishes clusters that have the same name.</summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
 
-    /// <summary>Returns the cluster's active etcd alarms, or null if the alarms could not be read from any member.</summary>
+    /// <summary>Null if the alarms could not be read from any member.</summary>
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
-    /// <summary>
-    /// Returns <paramref name="list"/> unchanged, or null if the list is empty and no member answered the status request. The status report
-    /// can thus distinguish "none" from "unknown".
-    /// </summary>
+    /// <summary>Null if the list is empty and no member reported its status, which distinguishes "unknown" from "none".</summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
 
@@ -46,9 +37,8 @@ internal static class StatusReport
             .ThenBy(Endpoint, StringComparer.Ordinal),
     ];
 
-    // Returns the Nagios exit code for the state of the clusters. The code is WARNING if a member has failed, and CRITICAL if the quorum is
-    // lost or a finding is critical, such as a full database. These severities follow etcd's own alert rules (contrib/mixin in the etcd
-    // repository). If no cluster was checked, the code is UNKNOWN, so that a broken monitoring job does not report OK.
+    // The Nagios exit code: WARNING if a member has failed, and CRITICAL if the quorum is lost or a finding is critical. This follows
+    // etcd's alert rules (contrib/mixin in its repository). With no cluster the code is UNKNOWN, so that a broken job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
         => clusters.Any(s => s.State != EtcdClusterState.Unknown && s.Findings.Any(f => f.Severity == EtcdFindingSeverity.Critical)) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
@@ -105,8 +95,7 @@ internal static class StatusReport
         }),
     }).TrimEnd();
 
-    // Formats the status of the clusters as the output of a Nagios plugin. The summary must not contain '|', because Nagios reads
-    // everything after the first '|' as performance data.
+    // The text must not contain '|', because Nagios reads everything after the first '|' as performance data.
     private static IEnumerable<string> Nagios(EtcdClusterStatus[] clusters)
     {
         string verdict = ExitCode(clusters) switch { 0 => "OK", 1 => "WARNING", 2 => "CRITICAL", _ => "UNKNOWN" };
@@ -132,8 +121,6 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Returns one line of text for each distinct note in the status of the clusters. If the report covers several clusters, each line also
-    // shows how many clusters have that note.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

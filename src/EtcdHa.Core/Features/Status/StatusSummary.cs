@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Writes the status of one cluster for an operator. This is the default view of Get-EtcdCluster.</summary>
 internal static class StatusSummary
 {
-    /// <summary>Returns a cluster's status summary as lines of text. Long lines are not wrapped.</summary>
+    /// <summary>Long lines are not wrapped.</summary>
     public static IReadOnlyList<string> Of(EtcdClusterStatus cluster) =>
     [
         $"{cluster.Cluster}: {cluster.State}. {Quorum(cluster.Quorum)}",
@@ -20,17 +20,14 @@ internal static class StatusSummary
         .. Section("Next steps", [.. Steps(cluster.NextSteps), .. Runbook(cluster.Findings)]),
     ];
 
-    /// <summary>Returns recommended actions as a list. Each item has the description, the data loss and the command.</summary>
     public static IEnumerable<string> Steps(IEnumerable<EtcdAction> actions) => actions.SelectMany(action => (string?[])
     [
         $"  - {WithDataLoss(action)}",
         action.Command.Length > 0 ? $"      {action.Command}" : null,
     ]).OfType<string>();
 
-    /// <summary>Returns a recommended action in one line, with the description, the data loss and the command.</summary>
     public static string Line(EtcdAction action) => $"{WithDataLoss(action)} {action.Command}".TrimEnd();
 
-    /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
     public static string Quorum(EtcdQuorum quorum)
         => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");

@@ -27,10 +27,7 @@ internal static class MemberRemover
 
     public static bool HasBackupTimer(InspectedHost host) => host.Files.Intersect(BackupUnits.Paths).Any();
 
-    /// <summary>
-    /// Stops etcd on a member's host, and renames the member's data directory, certificates and kubelet configuration instead of deleting
-    /// them.
-    /// </summary>
+    /// <summary>Stops etcd, and renames the member's data directory, certificates and kubelet configuration.</summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
     /// <param name="onlyData">True to leave the certificates and the kubelet configuration in place, for a member that will start
     /// again.</param>
@@ -64,12 +61,11 @@ internal static class MemberRemover
     }
 
     /// <summary>
-    /// Stops etcd by removing its static pod manifest, and waits for etcd to exit. Does nothing if the host has no manifest and etcd is not
-    /// running.
+    /// Removes the manifest, and waits for etcd to exit. Does nothing if the host has no manifest and etcd is not running.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
     /// <param name="isHealthy">Whether etcd has just passed a health check. Otherwise, it may be crash-looping, and the kubelet gets time
     /// to start it once more.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
         HostSession session, EtcdTopology topology, InspectedHost host, TimeSpan wait, OperationLog log,
         CancellationToken cancellationToken, bool isHealthy = false)
@@ -100,9 +96,8 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // Returns the script that renames a member's kubelet files, certificates and data directory after etcd has stopped. The script ignores
-    // signals, so that it cannot be interrupted between removing the kubelet's systemd drop-in and restarting the kubelet. Such an
-    // interruption would leave the kubelet running with its old settings.
+    // The script ignores signals. An interruption between the removal of the drop-in and the kubelet's restart would leave the kubelet
+    // running with its old settings.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}

@@ -13,15 +13,10 @@ namespace EtcdHa.Core.Features.Uninstall;
 /// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
 internal sealed record UninstallState(IReadOnlyList<InspectedHost> Hosts, IReadOnlyList<Failure> LeftOut)
 {
-    /// <summary>
-    /// The quorum guard's evaluation of stopping the members that are being uninstalled. Null if none of those members is running.
-    /// </summary>
+    /// <summary>The quorum decision for stopping the members; null if none of them is running.</summary>
     public EtcdQuorumDecision? Effect { get; init; }
 
-    /// <summary>
-    /// Whether the cluster must keep its quorum while members are uninstalled. This is true if some running members will be stopped and the
-    /// rest of the cluster stays in service.
-    /// </summary>
+    /// <summary>True if running members will be stopped while the rest of the cluster stays in service.</summary>
     public bool MustKeepQuorum { get; init; }
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.Own.Count > 0).Select(host => host.Member)];
@@ -47,8 +42,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
             }.When(state.MustKeepQuorum),
 
-            // Save the backup schedule in the topology before uninstalling the members, because the uninstall removes their backup timers.
-            // A later restore uses the saved schedule to install the timers again.
+            // The uninstall removes the backup timers, and a later restore needs the schedule to install them again.
             new Phase("record-backup-schedule", "Save the hosts' backup schedule in the topology")
             {
                 Pending = Change.OnWorkstation("update the topology"),
@@ -81,8 +75,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // Some hosts may have nothing to uninstall. Pass those hosts to RemoveAsync, which changes nothing on them and reports them as
-        // Unchanged.
+        // This changes nothing on hosts that have nothing to uninstall, and reports them as Unchanged.
         await RemoveAsync([.. state.Hosts.Where(host => !MemberRemover.IsPresent(Topology, host))], "", cancellationToken);
         if (state.Running.Length == 0)
         {

@@ -12,12 +12,12 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// </summary>
 internal static class ClusterDowngrade
 {
-    // How long to wait for the members to report that etcd's downgrade mode was turned on or off. The change takes several seconds, because
-    // etcd's leader checks the cluster version only every 4 s, and each member checks its storage version only every 5 s.
+    // A change of the mode takes several seconds: the leader checks the cluster version every 4 s, and each member its storage version
+    // every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to keep checking the members' status after asking etcd to enable or cancel a downgrade. etcd's reply alone is unreliable. A
-    // request that returned an error may still have been applied, and etcd 3.6 reports success even if a cancellation failed.
+    // How long to keep checking the members after a request, because etcd's reply is unreliable. A request that returned an error may still
+    // have been applied, and etcd 3.6 reports success even if a cancellation failed.
     private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -51,8 +51,7 @@ internal static class ClusterDowngrade
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // Turn on etcd's downgrade mode only if all members respond, because EtcdHa must be able to check the storage version of every
-            // member's data.
+            // Turn the mode on only if all members respond, because every member's storage version must be checked.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
@@ -71,8 +70,7 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Checks whether a member has applied a request to turn etcd's downgrade mode on or off. "target" is the etcd version to downgrade to,
-    // or null to turn the mode off. Also returns true if the member already runs the target version, although such a member reports no
+    // A null target means that the mode is turned off. A member that already runs the target version is done, although it reports no
     // downgrade.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null

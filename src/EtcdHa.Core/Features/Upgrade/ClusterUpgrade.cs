@@ -12,11 +12,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>
-/// Runs the checks before and after an upgrade or downgrade of etcd. This class also splits the upgrade into stages (<see cref="Hops"/>),
-/// for example to install an intermediate etcd version first. This class does not change any member. The caller does that, by running one
-/// installation plan for each stage.
-/// </summary>
+/// <summary>Splits an upgrade or downgrade into <see cref="Hops"/>, and runs the checks before and after it. Changes no member.</summary>
 /// <param name="view">The current state of the cluster, including all hosts.</param>
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
 internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, string stagingPath)
@@ -24,69 +20,42 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // How long to wait for etcd to update its cluster version. The wait starts once all members run the new etcd version. The update is not
-    // immediate, because the etcd leader checks the members' versions only every 4 seconds.
+    // How long to wait for the cluster version after all members run the new version. The leader checks their versions every 4 s.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
 
     /// <summary>
-    /// The stages of the upgrade, in order. Each stage is a topology that all members must run before the next stage starts. The last stage
-    /// is the desired topology. Empty if no member reports its etcd version.
+    /// The topologies that all members must run, one after another. The last is the desired one. Empty if no member reports its version.
     /// </summary>
     public IReadOnlyList<EtcdTopology> Hops { get; } =
         Oldest(view) is null ? [] : UpgradePath.Hops(view.Quorum.Topology, desired, [.. Running(view).Select(m => m.Version)]);
 
-    /// <summary>
-    /// Whether the operator passed -Downgrade, which allows etcd to convert its data for an older etcd minor version. Only a later upgrade
-    /// can reverse the conversion.
-    /// </summary>
+    /// <summary>-Downgrade: whether etcd may convert its data for an older minor version. Only a later upgrade can reverse that.</summary>
     public bool MayDowngrade { get; init; }
 
-    /// <summary>
-    /// Whether the members' data was written for a newer etcd minor version than the desired version. If so, etcd must convert the data to
-    /// the older format before the desired version is installed.
-    /// </summary>
+    /// <summary>Whether the data is of a newer minor version than the desired one, so that etcd must convert it first.</summary>
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
-    /// <summary>
-    /// Checks whether etcd must convert its data to the format of an older etcd minor version before one stage of a version change.
-    /// <paramref name="hop"/> is the topology that this stage installs on the members.
-    /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
-    /// <summary>
-    /// Checks whether one stage of an upgrade moves any member to a newer etcd minor version. <paramref name="hop"/> is the topology that
-    /// this stage installs.
-    /// </summary>
+    /// <summary>Checks whether a hop moves any member to a newer minor version.</summary>
     public bool RaisesMinor(EtcdTopology hop)
         => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
-    /// <summary>
-    /// Whether the upgrade must check etcd's v2 store. This applies to an upgrade from etcd 3.5 to 3.6, because etcd 3.6 does not start if
-    /// the v2 store contains client data.
-    /// </summary>
+    /// <summary>etcd 3.6 does not start if the v2 store contains client data, so an upgrade from 3.5 must check it.</summary>
     public bool ChecksV2Store => _oldest?.Minor <= EtcdUpgrade.LastWithV2Store
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// An upgrade runs in stages, and each stage installs one topology. This is the topology of the first stage that installs the desired
-    /// etcd version. Once all members have completed that stage, the upgrade can no longer be rolled back.
+    /// The first hop that has the desired etcd version. Once all members have completed it, the upgrade can no longer be rolled back.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
-    /// <summary>
-    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. This is true if the upgrade installs a newer etcd
-    /// minor version than the one that the downgrade targets. For example, an unfinished downgrade to etcd 3.5 must be canceled before etcd
-    /// 3.6 is installed.
-    /// </summary>
+    /// <summary>Whether an unfinished downgrade must be canceled first, as one to 3.5 must before 3.6 is installed.</summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
-    /// <summary>
-    /// An unhealthy member that may only need more time to start after an interrupted upgrade; null if there is no such member. The
-    /// member's kubelet must be running. In addition, the member's manifest must specify either the oldest etcd version that is running in
-    /// the cluster, or the etcd version that the upgrade installs next.
-    /// </summary>
+    /// <summary>An unhealthy member that may only need more time to start after an interrupted upgrade; null if there is none.</summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
@@ -105,25 +74,19 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
-    /// <summary>
-    /// Checks whether installing the desired etcd version would start a downgrade or continue an unfinished downgrade. The result is false
-    /// if the desired version rolls back an unfinished downgrade.
-    /// </summary>
+    /// <summary>Checks whether the desired version starts or continues a downgrade. False if it rolls one back.</summary>
     /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
-    /// <summary>Checks whether an etcd downgrade is in progress.</summary>
-    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. EtcdHa needs its own record because etcd fails to
-    /// report a downgrade in two cases. First, etcd never reports a downgrade between patch releases. Second, during a downgrade between
-    /// minor versions, etcd stops reporting the downgrade as soon as a downgraded member becomes the leader.</param>
+    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. etcd never reports one between patch releases, and
+    /// stops reporting one between minor versions as soon as a downgraded member becomes the leader.</param>
     private static bool IsDowngrade(ClusterView view, bool wasBegun)
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
     /// <summary>
-    /// Returns the topology that rolls back an unfinished etcd upgrade or downgrade. That topology specifies the etcd version that the
-    /// cluster had before the version change began. The version is read from a member that has not been changed yet. Returns null if all
-    /// members have already been changed.
+    /// Returns the topology that rolls back an unfinished upgrade or downgrade. Its version is read from a member that has not been changed
+    /// yet. Returns null if all members have been changed.
     /// </summary>
     /// <param name="wasDowngradeBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public static EtcdTopology? RollbackTarget(ClusterView view, bool wasDowngradeBegun)
@@ -137,7 +100,6 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             ? UpgradePath.WithTag(topology, image.Split('@')[0].Split(':')[^1]) : null;
     }
 
-    /// <summary>Runs all pre-upgrade checks, and returns one result per check.</summary>
     public async Task<IReadOnlyList<UpgradeCheck>> CheckAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
@@ -147,10 +109,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
     }
 
-    /// <summary>
-    /// Pulls every etcd image that the upgrade needs, including the images of intermediate etcd versions. The images are pulled on all
-    /// hosts, even if the current command upgrades only some of the members.
-    /// </summary>
+    /// <summary>Pulls the images of all hops on all hosts, even if this command upgrades only some members.</summary>
     /// <exception cref="EtcdHostException"><c>ImageDigestMismatch</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
     {
@@ -165,8 +124,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             }
         }, cancellationToken);
 
-        // Compare an image's digests only between hosts that use the same container tool, because different tools report different digests
-        // for the same image.
+        // Different container tools report different digests for the same image.
         foreach (IGrouping<(string Image, string Tool), EtcdHostImage> same in pulled.GroupBy(p => (p.Image, p.Tool)))
         {
             string[] digests = [.. same.Where(p => p.Digest is not null).GroupBy(p => p.Digest)
@@ -181,10 +139,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<UpgradeCheck> Evaluate()
     {
-        // Find the unhealthy members whose manifest specifies an unexpected etcd version, which an interrupted upgrade can leave behind.
-        // Only two versions are expected: the oldest version that is running in the cluster, and the version that this upgrade installs
-        // next. These members are reported as a warning instead of an error, because this upgrade replaces their manifests. Every other
-        // unhealthy member is reported as an error.
+        // An interrupted upgrade can leave an unhealthy member whose manifest has neither the oldest running version nor the next one. That
+        // is only a warning, because this upgrade replaces the manifest. Any other unhealthy member is an error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
@@ -249,9 +205,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    /// <summary>
-    /// A description of the etcd versions that the upgrade passes through, such as <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.
-    /// </summary>
+    /// <summary>The versions that the upgrade passes through, such as <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.</summary>
     public string Description
     {
         get
@@ -287,8 +241,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static Version? Installed(ClusterView view, EtcdMember member)
         => view.Hosts.GetValueOrDefault(member.Name)?.Manifest is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
-    // Returns the etcd versions that the members run, and the etcd versions in their manifests. The manifests count too, because an
-    // interrupted upgrade may have left a member that is not running.
+    // The versions in the manifests count too, because an interrupted upgrade may have left a member that is not running.
     private static IEnumerable<Version> All(ClusterView view) => Running(view).Select(m => m.Version)
         .Concat(view.Quorum.Topology.Members.Select(m => Installed(view, m)).OfType<Version>());
 
@@ -305,8 +258,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));
 
-    // Checks whether the given etcd version is too old to start with the cluster's current data. If so, returns advice for the operator. If
-    // the version can start, returns null.
+    // Returns advice if the version is too old to start with the cluster's data; otherwise null.
     private string? RollbackRemedy(Version version)
     {
         if (!DowngradesData)
@@ -326,7 +278,6 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
     }
 
-    // Runs the pre-upgrade checks that have to send additional requests to etcd.
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
@@ -398,8 +349,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
-    // Returns the etcd images that the upgrade needs but that are missing on a member's host. If the host is unreachable, returns a list
-    // that contains only an empty string.
+    // Returns only an empty string if the host is unreachable.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)

@@ -3,15 +3,11 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>
-/// Splits the upgrade of a running cluster into stages, each described by a topology. A stage starts only after all members have completed
-/// the previous stage.
-/// </summary>
+/// <summary>Splits an upgrade into hops. A hop is a topology that all members must run before the next hop starts.</summary>
 internal static partial class UpgradePath
 {
     /// <summary>
-    /// Returns the target topology of an upgrade: a copy of the current topology with the desired etcd version and Kubernetes version. The
-    /// Kubernetes version determines the format of the etcd manifest.
+    /// Returns the topology with the desired etcd and Kubernetes versions. The Kubernetes version determines the manifest's format.
     /// </summary>
     /// <param name="etcd">The desired etcd image tag or etcd version. A version is converted to a tag in the style of the topology's
     /// current tag. Null selects kubeadm's default tag for the Kubernetes version.</param>
@@ -26,10 +22,9 @@ internal static partial class UpgradePath
         return WithTag(shaped, etcd is null ? EtcdImage.TagOf(shaped with { ImageTag = null }) : TagLike(now, etcd));
     }
 
-    /// <summary>Splits an etcd upgrade into stages that run one after another, and returns the target topology of each stage.</summary>
-    /// <param name="desired">The topology that the cluster should have after the upgrade, from <see cref="Desired"/>.</param>
-    /// <param name="running">The etcd versions that the members currently run.</param>
-    /// <returns>At least one topology. The last topology describes the cluster after the whole upgrade.</returns>
+    /// <summary>Returns at least one hop. The last describes the cluster after the whole upgrade.</summary>
+    /// <param name="desired">The result of <see cref="Desired"/>.</param>
+    /// <param name="running">The etcd versions that the members run.</param>
     public static IReadOnlyList<EtcdTopology> Hops(EtcdTopology now, EtcdTopology desired, params IReadOnlyList<Version> running)
     {
         string last = EtcdImage.TagOf(desired);
@@ -38,18 +33,14 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // Build the list of upgrade stages. The Kubernetes version in the topology determines the format of the etcd manifest. Normally,
-        // the last stage changes the Kubernetes version. However, the upgrade may pass through an intermediate etcd version that already
-        // needs the new manifest format. In that case, add an extra stage before that etcd version is installed. The extra stage changes
-        // the Kubernetes version and restarts the members. Omit the extra stage if a member already runs the intermediate etcd version,
-        // which can happen in a resumed upgrade or a rollback.
+        // Normally the last hop changes the Kubernetes version, and with it the manifest's format. If an intermediate etcd version already
+        // needs the new format, an extra hop before it changes the Kubernetes version. That hop is omitted if a member already runs the
+        // intermediate version, as in a resumed upgrade or a rollback.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // Choose the image tag for the next etcd minor version on the upgrade path. EtcdHa has a default patch release for each etcd
-            // minor version. If a member already runs a newer patch release of the same minor version, use the newer release, so that the
-            // member is not downgraded.
+            // Use the default patch release of an intermediate minor version, unless that would downgrade a member that runs a newer one.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

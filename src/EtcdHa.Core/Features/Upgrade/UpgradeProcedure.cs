@@ -10,10 +10,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>
-/// The operator's options for an upgrade. A request with neither an etcd version nor a Kubernetes version means that an unfinished upgrade
-/// should be rolled back.
-/// </summary>
+/// <summary>The operator's options for an upgrade. With neither version, an unfinished upgrade is rolled back.</summary>
 internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
 {
     /// <summary>Whether to leave one member on its current etcd version, so that the upgrade can still be rolled back.</summary>
@@ -25,8 +22,8 @@ internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVer
 
 /// <summary>The observed state of the cluster, from which an upgrade is planned.</summary>
 /// <param name="Held">The member that stays on its current etcd version because of -HoldLast; null if none does.</param>
-/// <param name="FirstPlan">An upgrade can install several etcd versions in turn. This is the plan that installs the first of those
-/// versions. Null if the plan cannot be computed yet, because etcd's downgrade mode must first be enabled or cancelled.</param>
+/// <param name="FirstPlan">The plan for the first hop; null if etcd's downgrade mode must be enabled or canceled before it can be
+/// made.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
     /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
@@ -41,8 +38,8 @@ internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, Et
 }
 
 /// <summary>
-/// Upgrades or downgrades etcd, or rolls back an unfinished upgrade. The members are updated one at a time. If the change passes through
-/// several etcd versions, all members get each version in turn.
+/// Upgrades or downgrades etcd one member at a time, or rolls back an unfinished upgrade. The change is split into hops: each hop is a
+/// topology, such as one with an intermediate etcd version, that all members get before the next.
 /// </summary>
 internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest request) : Procedure<UpgradeState>(context)
 {
@@ -83,8 +80,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
                 Apply = token => upgrade.PullAsync(Context, token),
             },
 
-            // When an upgrade step fails, check whether all members run the same etcd version. If they do, the upgrade was refused or
-            // rolled back and there is nothing to resume, so delete the "upgrade in progress" record from the hosts.
+            // If all members run the same version after a failure, there is nothing to resume, so the hosts' record is deleted.
             .. change.Select(phase => phase with { OnFailure = phase.OnFailure ?? EndRecordIfOneVersionAsync }),
             new("finish", "Compare the members' data, if all members run the same etcd version")
             {
@@ -104,7 +100,6 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         };
     }
 
-    /// <summary>Inspects the cluster, and determines the steps of the upgrade.</summary>
     /// <exception cref="EtcdClusterException"><c>UpgradeRefused</c>, <c>UpgradeRollbackUnavailable</c>.</exception>
     protected override async Task<UpgradeState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -120,9 +115,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // Choose the member that -HoldLast leaves on its old etcd version. Prefer the leader, because this avoids a leadership transfer.
-        // Once a member has been chosen, keep that choice even if the leader changes, because the operator confirms a plan that names this
-        // member.
+        // -HoldLast prefers the leader, which avoids a leadership transfer. The choice stays even if the leader changes, because the
+        // operator confirms a plan that names this member.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         ManifestChange change = request.KubernetesVersion is null ? ManifestChange.EtcdVersion : ManifestChange.KubernetesVersion;
@@ -153,8 +147,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Name this upgrade step after the etcd version that it installs. If an earlier step already installs the same etcd version, use
-        // the Kubernetes version as the name instead, because this step then only adapts the manifest to that Kubernetes version.
+        // A hop that only adapts the manifest to a Kubernetes version is named after that version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -270,8 +263,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
     }
 
-    // Throws if an upgrade's plan would change anything on the hosts other than the etcd manifest, kubeadmcfg.yaml and the backup timer.
-    // The operator has confirmed only a version change.
+    // The operator has confirmed only a version change, so only the manifest, kubeadmcfg.yaml and the backup timer may change.
     private void RequireOnlyEtcdChanges(EtcdPlan? plan)
     {
         string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
@@ -296,8 +288,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     private Task RecordAsync(ClusterUpgrade upgrade, UpgradeRecord record, CancellationToken cancellationToken)
     {
-        // Record in the staging folder whether this version change is a downgrade. Update-EtcdCluster -Undo needs the direction to choose
-        // the version to return to, and etcd does not store the direction.
+        // Update-EtcdCluster -Undo needs the direction to choose the version to return to, and etcd does not store it.
         Context.Staging.IsDowngrading = upgrade.IsDowngradeDirection(Context.Staging.IsDowngrading);
         return record.BeginAsync(Context.Hosts, cancellationToken);
     }

@@ -22,7 +22,7 @@ internal static partial class BackupCopy
     /// <summary>The file that holds the output of the last copy command. The output may contain credentials.</summary>
     public const string LogPath = "/var/lib/etcdha/copy.log";
 
-    /// <summary>The shell command that deletes the queue, the status and the log. The backups are kept.</summary>
+    /// <summary>The backups are kept.</summary>
     public const string Clear = $"rm -rf -- {QueuePath} {StatusPath} {LogPath}";
 
     /// <summary>Returns the shell functions <c>enqueue</c> and <c>copy_queued</c>, which the backup script calls.</summary>
@@ -71,9 +71,8 @@ internal static partial class BackupCopy
             """.ReplaceLineEndings("\n");
     }
 
-    // Returns the topology that is saved with each copy. The paths of files on one workstation are left out, so that every operator
-    // generates the same script. The script adds the cluster ID and UID, which are unknown when a cluster is installed. The token is left
-    // out too, because a restore generates a new token.
+    // The topology that is saved with each copy. It has no paths of one workstation, so that every operator generates the same script. The
+    // script adds the cluster ID and UID, which are unknown at installation. The token is left out, because a restore generates a new one.
     private static EtcdTopology Portable(EtcdTopology topology) => topology with
     {
         ClusterId = null,

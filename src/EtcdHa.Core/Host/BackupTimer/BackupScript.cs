@@ -7,10 +7,10 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
-/// The shell script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup, and then writes the time of
-/// the backup to an etcd key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script uses
-/// etcdctl from the running etcd container, and etcd's own client certificate. The script never leaves a partial backup file, and always
-/// writes its result to a status file. <see cref="BackupCopy"/> then copies the backup to other storage.
+/// The script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup and writes the time to an etcd
+/// key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script uses the running container's
+/// etcdctl and etcd's own client certificate. It never leaves a partial file, and always writes a status file. <see cref="BackupCopy"/>
+/// then copies the backup to other storage.
 /// </summary>
 internal static class BackupScript
 {
@@ -20,25 +20,20 @@ internal static class BackupScript
     /// <summary>The file that holds the result of the host's last backup attempt.</summary>
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
-    /// <summary>
-    /// A command-line argument of the backup script. With this argument, the script takes no backup and only checks whether the member on
-    /// its host is the etcd leader. The script exits with 0 only if that member is the leader.
-    /// </summary>
+    /// <summary>With this argument, the script takes no backup, and exits with 0 only if its member is the leader.</summary>
     public const string LeaderTest = "--is-leader";
 
     /// <summary>The start of the comment in the script that holds the schedule as JSON, so that the schedule can be read back.</summary>
     public const string SettingsPrefix = "# Settings: ";
 
-    // The etcd key in which the backup script records the last backup taken on the etcd leader's host. The value has the format "MEMBER-ID
-    // UNIX-TIME". The etcd key is outside /registry, so Kubernetes does not see it.
+    // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. The key is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // The maximum age of the last backup taken on the etcd leader's host, as a multiple of the backup interval. If that backup is older
-    // than this limit, the followers' hosts take backups too. The limit is more than one interval, because systemd can start a backup late.
-    // systemd adds a random delay of up to a twelfth of the interval, and its timer can fire up to one minute late.
+    // If the leader's last backup is older, the followers' hosts take backups too. It exceeds 1 because systemd adds a random delay of up
+    // to a twelfth of the interval, and a timer can fire up to one minute late.
     private const double MaxAgeInIntervals = 1.25;
 
-    // The disk space, in bytes, that must remain free after a backup is written. This reserve leaves room for the etcd database to grow.
+    // The bytes that must remain free after a backup, so that the database can grow.
     private const long Reserve = 256L << 20;
 
     /// <summary>

@@ -11,10 +11,7 @@ internal static class BackupUnits
     public const string Service = "etcdha-backup.service";
     public const string Timer = "etcdha-backup.timer";
 
-    /// <summary>
-    /// The name of a custom setting in the systemd timer unit, in which EtcdHa stores the backup interval in seconds. systemd ignores this
-    /// setting.
-    /// </summary>
+    /// <summary>A custom setting in the timer unit that stores the backup interval in seconds. systemd ignores it.</summary>
     public const string IntervalSetting = "IntervalSec";
 
     public const string TimerPath = UnitDirectory + "/" + Timer;
@@ -22,10 +19,8 @@ internal static class BackupUnits
     private const string UnitDirectory = "/etc/systemd/system";
     private const string ScriptDirectory = "/var/lib/etcdha";
 
-    /// <summary>The paths of the backup timer, service and script on a host.</summary>
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
 
-    /// <summary>The shell commands that reload systemd, enable the backup timer at boot, and start the timer.</summary>
     public const string Enable = $"""
         systemctl daemon-reload
         systemctl enable --quiet -- {Timer}
@@ -39,24 +34,15 @@ internal static class BackupUnits
 
         """;
 
-    /// <summary>
-    /// The shell command that runs the systemd backup service and waits for it to finish. The command succeeds even if the backup fails, so
-    /// the caller must read the result from the backup status file on the host.
-    /// </summary>
+    /// <summary>Runs the service and waits for it. Succeeds even if the backup fails, so the caller must read the status file.</summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
-    /// <summary>
-    /// The shell command that takes a backup only if the host's member is the etcd leader. It prints <c>ran|yes</c> if it ran the backup.
-    /// </summary>
+    /// <summary>Prints <c>ran|yes</c> if the member is the leader, and the backup has therefore run.</summary>
     public const string RunOnLeader = $"if /bin/sh {ScriptPath} {BackupScript.LeaderTest}; then\n{Run}echo 'ran|yes'\nfi\n";
 
-    /// <summary>The command that starts a backup without waiting for it.</summary>
     public const string Start = $"systemctl start --no-block -- {Service}\n";
 
-    /// <summary>
-    /// The shell commands that stop the backup timer and delete its systemd units and script. They print <c>removed|path</c> for each
-    /// deleted file. Existing backups are kept.
-    /// </summary>
+    /// <summary>Prints <c>removed|path</c> for each deleted unit or script. Existing backups are kept.</summary>
     public static string Remove { get; } = $$"""
         if [ -e {{TimerPath}} ]; then systemctl disable --quiet --now -- {{Timer}}; fi
         for file in {{PosixShell.Join(Paths)}}; do
@@ -77,10 +63,7 @@ internal static class BackupUnits
         + (schedule.TimeOfDay is null ? TimeSpan.Zero : BackupScript.LeaderTime(schedule))
         + (2 * (schedule.Copy?.Timeout ?? TimeSpan.Zero));
 
-    /// <summary>
-    /// Returns the steps that install the backup script and its systemd units on a member's host. Without a time of day, the backup times
-    /// of the members are spread evenly over the backup interval.
-    /// </summary>
+    /// <summary>Without a time of day, the members' backup times are spread evenly over the interval.</summary>
     public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         TimeSpan interval = schedule.Interval;

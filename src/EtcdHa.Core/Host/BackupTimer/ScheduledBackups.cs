@@ -8,13 +8,11 @@ namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>The state of the scheduled backups on a host.</summary>
 /// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
-/// <param name="HasFailed">Whether the last backup attempt failed.</param>
-/// <param name="StatusMessage">The status message of the last backup attempt; null if there was none.</param>
+/// <param name="HasFailed">Whether the last attempt failed.</param>
+/// <param name="StatusMessage">The message of the last attempt; null if there was none.</param>
 internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
-    /// <summary>
-    /// A script that prints the backup schedule that is installed on a host. <see cref="ReadSettings"/> parses the output.
-    /// </summary>
+    /// <summary>Prints the installed schedule for <see cref="ReadSettings"/>.</summary>
     public static readonly string SettingsScript = $$"""
         print_value() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
@@ -36,7 +34,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>Whether systemd has loaded the latest version of the unit files for the scheduled etcd backups.</summary>
+    /// <summary>Whether systemd has loaded the latest version of the unit files.</summary>
     public bool IsLoaded { get; init; }
 
     public TimeSpan? Interval { get; init; }
@@ -63,10 +61,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         };
     }
 
-    /// <summary>
-    /// Returns the backup schedule that is installed on a host, as read from the systemd timer and the backup script. Returns null if those
-    /// files are missing or the schedule is invalid.
-    /// </summary>
+    /// <summary>Null if the timer or the script is missing, or if their schedule is invalid.</summary>
     public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
         => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
             && Parse(answer.Value("backup-settings")) is { } others

@@ -11,11 +11,8 @@ namespace EtcdHa.Core.Host.Certificates;
 /// <param name="CaPath">The CA file that the certificate is used with; null if the certificate is itself a CA.</param>
 internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? CaPath)
 {
-    /// <summary>
-    /// Returns the paths of a member's certificate files, as its etcd flags specify them. If a flag is not set, kubeadm's default path is
-    /// used.
-    /// </summary>
-    /// <param name="flags">The flags of the member's etcd; null if etcd is not running.</param>
+    /// <summary>Takes the paths from etcd's flags, and uses kubeadm's default where a flag is not set.</summary>
+    /// <param name="flags">Null if etcd is not running.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)
     {
         string caPath = flags?["trusted-ca-file"] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
@@ -35,14 +32,13 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
             => new(name, certificate ?? DefaultPath(directory, name, ".crt"), key ?? DefaultPath(directory, name, ".key"), ca);
     }
 
-    /// <summary>Returns the paths of a member's certificate files. The topology's paths are used if the flags are unknown.</summary>
+    /// <summary>Uses the topology's paths if the flags are unknown.</summary>
     public static IReadOnlyList<CertificateFile> OfMember(EtcdTopology topology, EtcdMember member, EtcdCommandLine? flags = null)
         => OfMember(
             topology.CertificatesDirectory,
             flags ?? EtcdCommandLine.Read(topology.For(member).ExtraArgs.Select(argument => $"--{argument}"), [], []));
 
-    /// <summary>Returns the paths of the certificate files that a Kubernetes API server uses to connect to etcd.</summary>
-    /// <param name="manifest">The API server's static pod manifest; null to use kubeadm's default paths.</param>
+    /// <param name="manifest">Null for kubeadm's default paths.</param>
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;

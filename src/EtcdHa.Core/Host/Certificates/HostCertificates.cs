@@ -14,17 +14,14 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
 
-    // Defines a shell function that takes a destination IP address, and prints the source IP address that the host uses to reach it.
+    // Prints the source address from which the host reaches a given address.
     private const string SourceFunction = """
         source_to() { ip -o route get "$1" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/source|\1/p'; }
 
         """;
 
-    /// <summary>
-    /// Returns a template for the status objects that describe the certificates on one host. The template sets only the properties that are
-    /// the same for all of these certificates: Topology, Member, Source and HostName.
-    /// </summary>
-    /// <param name="member">The member that runs on the host; null for a control plane host.</param>
+    /// <summary>Returns a status with only the properties that all certificates on the host share.</summary>
+    /// <param name="member">Null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
         Topology = topology,
@@ -35,10 +32,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         Path = "",
     };
 
-    /// <summary>
-    /// Inspects a member's certificates on the member's host. The certificate paths are taken from the member's etcd flags. If the flags
-    /// provide no paths, kubeadm's default paths are used.
-    /// </summary>
+    /// <summary>Takes the paths from the member's flags, or else uses kubeadm's defaults.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -83,10 +77,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         return ([.. seen.Rows.Where(row => named.Contains(row.Path) && !row.Path.Contains('$', StringComparison.Ordinal))], answer);
     }
 
-    /// <summary>
-    /// Inspects the certificates that an API server uses to connect to etcd. The certificate paths are taken from the API server's
-    /// manifest. If the manifest provides no paths, the control plane's certificates directory is used.
-    /// </summary>
+    /// <summary>Takes the paths from the API server's manifest, or else uses the control plane's certificates directory.</summary>
     public async Task<IReadOnlyList<EtcdCertificateStatus>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await ObserveAsync(
             session,
@@ -95,9 +86,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // Reads a host's certificates in one or two SSH round trips. The first round trip reads the certificates at kubeadm's default paths,
-    // and finds out which paths the host is configured to use. If the configured paths are not the defaults, a second round trip reads the
-    // certificates at the configured paths.
+    // The first round trip reads the default paths and the host's configuration. A second one follows only if other paths are configured.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
@@ -143,7 +132,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         };
     }
 
-    /// <summary>Checks a certificate file and its private key file, and adds any problems to the certificate's status.</summary>
+    /// <summary>Adds the problems of the certificate's file and key file to its status.</summary>
     /// <param name="placedKey">Null if there is no private key to check.</param>
     private static EtcdCertificateStatus WithFiles(
         EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, PlacedKey? placedKey)
@@ -177,12 +166,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         _ => null,
     };
 
-    // Checks whether a file's mode has any of the permission bits that are set in the parameter "others". Returns false if the path is not
-    // a regular file. In particular, the mode of a symbolic link is ignored, because it does not control access.
+    // Only a regular file counts. The mode of a symbolic link does not control access.
     private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
-    // Checks that the SANs of a peer certificate include each source IP address from which the member connects to the other members. etcd
-    // rejects a peer connection from any other address, unless the certificate has no SANs at all (listener_tls.go).
+    // etcd rejects a peer connection from an address that is not among the SANs, unless the certificate has no SANs (listener_tls.go).
     private static EtcdCertificateStatus WithSources(EtcdCertificateStatus peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));
@@ -200,11 +187,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 }
 
 /// <summary>The certificates that were found on one host.</summary>
-/// <param name="Rows">The status of each certificate file.</param>
 /// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
 internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus> Rows, string CaPem)
 {
-    /// <summary>The files that were inspected.</summary>
     public IReadOnlyList<CertificateFile> Files { get; init; } = [];
 
     /// <summary>The certificates in each file, by path. The text is empty if the file is missing.</summary>
@@ -213,6 +198,5 @@ internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus>
     /// <summary>The source addresses that the member's host uses to reach the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
 
-    /// <summary>Whether the member's etcd is running.</summary>
     public bool IsEtcdRunning { get; init; }
 }

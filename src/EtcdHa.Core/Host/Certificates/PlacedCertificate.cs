@@ -18,7 +18,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <summary>All certificates in the PEM file, with null in place of a damaged one.</summary>
     public IReadOnlyList<CertificateDocument?> Documents => Parsed.GetValue(Pem, CertificateDocument.ReadAll);
 
-    /// <summary>The first certificate in the PEM file; null if that certificate cannot be parsed.</summary>
+    /// <summary>The first certificate in the file; null if it cannot be parsed.</summary>
     public CertificateDocument? Document => Documents is [var first, ..] ? first : null;
 
     public IEnumerable<string> Fingerprints => Documents.OfType<CertificateDocument>().Select(c => c.Sha256);
@@ -45,8 +45,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     }
 
     /// <summary>
-    /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
-    /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
+    /// Maps each name to its certificate, and leaves out missing files. A name is a relative path without .crt, such as <c>etcd/peer</c>.
     /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names)
         => Query(names, file => UnixPath.Join(directory, file));
@@ -64,16 +63,11 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             .ToDictionary(file => file.Name, file => file.Found!);
     }
 
-    /// <summary>Checks whether this CA file and another CA file contain at least one identical certificate.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
-    /// <summary>
-    /// Checks whether this certificate, which was read from a host, is valid and newer than its counterpart in the staging folder.
-    /// </summary>
-    /// <param name="staged">The staging folder's certificate.</param>
+    /// <summary>Whether this certificate from a host is valid and newer than the staged one.</summary>
     /// <param name="ca">The host's CA file.</param>
-    /// <param name="validity">The configured validity period of the staging folder's certificate.</param>
-    /// <param name="now">The current time.</param>
+    /// <param name="validity">The configured validity period of the staged certificate.</param>
     public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
@@ -83,10 +77,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the certificate in the staging folder was issued. The certificate's notBefore field cannot be used, because kubeadm
-        // copies that field from the CA. The first estimate is the file's modification time; this estimate is too late if the folder was
-        // copied. The second estimate is notAfter minus the configured validity period; this estimate is too late if the user shortened
-        // that period afterwards. Use the earlier estimate.
+        // notBefore does not say when the staged certificate was issued, because kubeadm copies it from the CA. Use the earlier of two
+        // estimates: the file's time is too late if the folder was copied, and notAfter minus the validity is too late if the validity was
+        // shortened since.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

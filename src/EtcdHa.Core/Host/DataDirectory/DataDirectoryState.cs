@@ -10,8 +10,7 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>
 internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMember, WalMetadata? Metadata, DateTimeOffset? WrittenAt)
 {
-    // The source of a shell function that inspects etcd's data directory. The function prints the first bytes of the three newest
-    // write-ahead log files. Reading only the newest file would not be enough, because a power failure can leave that file empty.
+    // Prints the first bytes of the three newest write-ahead log files, because a power failure can leave the newest one empty.
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
@@ -41,16 +40,13 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// The etcd member list from the database in this data directory, one member per line. Each line is the member's JSON record, truncated
-    /// after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only if the host has no etcd manifest, because
-    /// reading it requires a slow scan of the whole database. It is not read while restored members start, because their IDs are known.
+    /// The member list in the database, one JSON record per line, cut off after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. It
+    /// needs a slow scan of the whole database, so it is read only if the host has no manifest. It is not read while restored members
+    /// start, because their IDs are known.
     /// </summary>
     public string Listed { get; init; } = "";
 
-    /// <summary>
-    /// Checks whether this data directory belongs to the member with the given peer URL. The URL is looked up in the member list that is
-    /// stored in the directory's database.
-    /// </summary>
+    /// <summary>Whether the database's member list gives this peer URL to the member that owns the data.</summary>
     public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Split('\n').Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
@@ -61,16 +57,14 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// <summary>The unmounted file system that should hold this data directory; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
-    /// <summary>Returns a query for the state of a member's data directory on its host.</summary>
-    /// <param name="topology">The topology, which specifies the data directory.</param>
-    /// <param name="member">The member, whose extra arguments may specify a different write-ahead log directory.</param>
+    /// <param name="member">Its extra arguments may move the write-ahead log directory.</param>
     public static HostQuery<DataDirectoryState> Query(EtcdTopology topology, EtcdMember member) => new(
         Function + "data_directory " + PosixShell.Join(topology.DataDirectory, MemberSteps.WalDirectory(topology, member)),
         answer => Read(answer, topology));
 
     /// <summary>
-    /// Returns a host query that measures how many bytes a joining member has received from the leader so far. The query returns the size
-    /// of the member's database or of its temporary snapshot file, whichever is larger. It returns null if neither file exists.
+    /// The bytes that a joining member has received from the leader: the size of its database or its temporary snapshot file, whichever is
+    /// larger. The result is null if neither exists.
     /// </summary>
     public static HostQuery<long?> ReceivedQuery(EtcdTopology topology)
     {
@@ -80,8 +74,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer => answer.Values("received").Max(size => (long?)long.Parse(size, NumberStyles.None, CultureInfo.InvariantCulture)));
     }
 
-    /// <summary>Parses the output of the script that inspects a data directory.</summary>
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output cannot be parsed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public static DataDirectoryState Read(RemoteAnswer answer, EtcdTopology topology)
     {
         if (answer.Value("data") is not ({ } kind and ("absent" or "empty" or "member")))

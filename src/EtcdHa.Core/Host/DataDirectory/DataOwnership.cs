@@ -4,16 +4,14 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Describes which member and which cluster own the etcd data on a host. EtcdHa determines the owner by comparing the member ID and cluster
-/// ID in the data with the IDs that it computes from the topology.
+/// The member and cluster that own the data on a host, found by comparing the data's IDs with those computed from the topology.
 /// </summary>
-/// <param name="Text">A description of the data's owner, including the IDs. Empty if the host has no etcd data.</param>
+/// <param name="Text">Describes the owner, with the IDs. Empty if the host has no data.</param>
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether EtcdHa used the member list stored in a host's etcd data to determine which member that data belongs to. Normally, EtcdHa
-    /// instead compares the data's member ID with IDs computed from the topology. Computed IDs are wrong for a member that was added,
-    /// repaired or moved after the cluster was bootstrapped.
+    /// Whether the member list in the data identified the owner. Computed IDs are wrong for a member that was added, repaired or moved
+    /// after the bootstrap.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -61,9 +59,7 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster that had the same members but used etcd's default initial-cluster-token)"
             : "";
 
-    // Returns a warning that the etcd data on a host could be from an older cluster that had the same IDs. Two clusters get the same member
-    // IDs and cluster ID if they have the same addresses and the same initial-cluster-token. This can happen because the kubeadm HA etcd
-    // guide sets no token. If the topology has a unique token, returns an empty string.
+    // Two clusters with the same addresses and token have the same IDs, and the kubeadm guide sets no token.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; the data could also be from an older cluster on the same addresses, because the initial-cluster-token is not unique";

@@ -9,7 +9,6 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <summary>Reads an etcd database in place on a host, whether or not etcd is running. Only a few pages are transferred.</summary>
 internal static class HostDatabase
 {
-    /// <summary>Returns the path of a member's database.</summary>
     public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
 
     /// <summary>Returns a query for whether the database has <see cref="ClusterUid.Key"/>. Null means that it is unreadable.</summary>
@@ -17,12 +16,11 @@ internal static class HostDatabase
         $"code=0; LC_ALL=C grep -qaF {ClusterUid.Key} {PosixShell.Quote(PathOf(topology))} || code=$?; echo \"uid-key|$code\"",
         answer => answer.Value("uid-key") switch { "0" => true, "1" => false, _ => null });
 
-    /// <summary>Reads the revision, Raft index and Raft term from the etcd database on a member's host.</summary>
+    /// <summary>Reads the revision, the Raft index and the Raft term.</summary>
     /// <returns>Null if the database is missing or damaged, or if the host stopped responding.</returns>
     public static Task<DataPosition?> PositionAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
         => ReadAsync<DataPosition?>(hosts, member, path, file => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken);
 
-    /// <summary>Reads the member list from the etcd database on a member's host.</summary>
     /// <inheritdoc cref="PositionAsync" path="/returns"/>
     public static Task<IReadOnlyList<EtcdSnapshotMember>?> MembersAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
@@ -41,7 +39,7 @@ internal static class HostDatabase
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await using var file = new Pages(await RemoteFile.OpenAsync(session, path, cancellationToken), cancellationToken);
 
-            // Read the etcd database on a dedicated thread, because each read blocks the thread until the host has sent the data.
+            // A dedicated thread, because each read blocks until the host has sent the data.
             return await Task.Factory.StartNew(() => read(file), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         catch (Exception e) when (e is EtcdHaException or SnapshotDamageException)
@@ -52,8 +50,7 @@ internal static class HostDatabase
 
     private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
-        // The number of bytes of the etcd database to fetch from the host at a time. This is large enough for the first read to include
-        // both bbolt meta pages, whatever the database's page size.
+        // Large enough for the first read to include both bbolt meta pages, whatever the page size.
         private const int ChunkLength = 128 << 10;
 
         private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <summary>Defragments a data directory while etcd is stopped.</summary>
 internal static class OfflineDefragmentation
 {
-    /// <summary>The timeout of an offline defragmentation. It allows for etcd's recommended maximum database size of 8 GiB.</summary>
+    /// <summary>Allows for etcd's recommended maximum database size of 8 GiB.</summary>
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(30);
 
     /// <summary>

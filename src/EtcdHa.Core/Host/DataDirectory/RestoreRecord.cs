@@ -4,32 +4,25 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>
-/// The progress of an unfinished restore of the etcd cluster, as saved on a host. Any workstation can read this record to resume the
-/// restore.
-/// </summary>
+/// <summary>The progress of an unfinished restore, saved on a host so that any workstation can continue it.</summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
-/// <param name="Source">Identifies the data that is being restored. The value combines the snapshot's SHA-256, the cluster ID and the etcd
-/// image. If the cluster is restored from a surviving member instead of a snapshot, that member's name replaces the SHA-256.</param>
-/// <param name="HasStarted">Whether some members may already be running with the restored data. If true, no further host may be restored
-/// with this initial-cluster-token.</param>
-/// <param name="HasFile">Whether the snapshot has been completely uploaded to the host.</param>
-/// <param name="IsReady">Whether the member's restored data has been fully built, and only has to be moved into place.</param>
+/// <param name="Source">Identifies the data by the snapshot's SHA-256 (or the surviving member's name), the cluster ID and the
+/// image.</param>
+/// <param name="HasStarted">Whether members may already run on the restored data. No further host may then be restored with this
+/// token.</param>
+/// <param name="HasFile">Whether the snapshot is completely uploaded.</param>
+/// <param name="IsReady">Whether the restored data is built, and only has to be moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
     /// <summary>Whether etcd panicked on the old data. The kubelet deletes the log that shows this when the member is stopped.</summary>
     public bool WasDamaged { get; init; }
 
     /// <summary>
-    /// Returns the path of the folder on the host in which a restore builds the new data. The folder is inside etcd's data directory, so
-    /// that a rename can move the new data into place.
+    /// The folder in which a restore builds the new data. It is inside the data directory, so that a rename can move the data into place.
     /// </summary>
     public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
 
-    /// <summary>
-    /// Deletes the folder in which a restore built the new etcd data on a host. The member's data from before the restore, which the
-    /// restore renamed, is not deleted.
-    /// </summary>
+    /// <summary>The member's old data, which the restore renamed, is not deleted.</summary>
     public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
         string script = $"rm -rf -- {PosixShell.Quote(Folder(topology))}\n";

@@ -6,31 +6,22 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Decides what to do if a member is about to start and its data directory already contains data. Without this check, etcd would silently
-/// use that data and ignore the manifest's --initial-cluster flags. To find out which member the data belongs to, this class reads the
-/// member ID and cluster ID from the write-ahead log. The result is reliable only if the cluster has a unique initial-cluster-token.
+/// Handles data that already exists when a member is about to start. etcd would silently use it and ignore the --initial-cluster flags. The
+/// IDs in the write-ahead log identify its owner, but reliably only if the initial-cluster-token is unique.
 /// </summary>
 internal static class StaleData
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>
-    /// Decides what to do if a member is about to start and its host already has etcd data. The method keeps the data, plans to rename the
-    /// data directory, or throws an exception. The method does not change the host.
-    /// </summary>
-    /// <param name="changes">The planned changes that install the member. One of them is a <see cref="MoveAsideStep"/>, which can rename
-    /// the data directory.</param>
-    /// <param name="answer">The results of inspecting the host's etcd manifest and data directory
-    /// (<see cref="DataDirectoryState.Query"/>).</param>
-    /// <returns>The planned changes, with the <see cref="MoveAsideStep"/> enabled if the data directory must be renamed.</returns>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: the member must not start with the
-    /// existing data.</exception>
+    /// <summary>Keeps the data, plans to move it aside, or throws. Does not change the host.</summary>
+    /// <param name="answer">Must include the state of the manifest and <see cref="DataDirectoryState.Query"/>.</param>
+    /// <returns>The changes, with their <see cref="MoveAsideStep"/> enabled if the data must be moved.</returns>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
         EtcdStaleData how = target.Settings.StaleData;
 
-        // If the host already has an etcd manifest, assume that the existing data belongs to the member in that manifest, and keep the
-        // data. If this assumption is wrong, later health checks and drift checks report the mismatch.
+        // If the host has a manifest, assume that the data belongs to its member. Later health and drift checks report a mismatch.
         DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {
@@ -50,10 +41,7 @@ internal static class StaleData
             };
     }
 
-    /// <summary>
-    /// Renames the member's existing data directory if the planned <paramref name="changes"/> include that rename
-    /// (<see cref="MoveAsideStep"/>). Does nothing if no rename is planned.
-    /// </summary>
+    /// <summary>Does nothing unless <paramref name="changes"/> has an enabled <see cref="MoveAsideStep"/>.</summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(
         HostSession session, IReadOnlyList<StepChange> changes, StepTools tools, CancellationToken cancellationToken)

@@ -5,26 +5,19 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// The member ID and cluster ID that etcd writes at the start of every write-ahead log file. The IDs never change during a member's
-/// lifetime. In etcd's source code, the file format is defined in server/storage/wal (encoder.go and wal.go), by the messages walpb.Record
-/// and etcdserverpb.Metadata.
+/// The IDs at the start of every write-ahead log file. They never change during a member's lifetime. Source: etcd's server/storage/wal
+/// (encoder.go and wal.go), walpb.Record, and the fields NodeID and ClusterID of etcdserverpb.Metadata.
 /// </summary>
-/// <param name="MemberId">The member ID, from the NodeID field of etcd's Metadata message.</param>
-/// <param name="ClusterId">The cluster ID, from the ClusterID field of etcd's Metadata message.</param>
 internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
 {
-    /// <summary>
-    /// The number of bytes to read from the start of a write-ahead log file. The member ID and cluster ID are in the first two records,
-    /// which have about 30 bytes each.
-    /// </summary>
+    /// <summary>The number of bytes to read. The IDs are in the first two records, which have about 30 bytes each.</summary>
     public const int HeadLength = 256;
 
     private const int LengthFieldSize = 8;
     private const ulong MetadataType = 1;
     private const ulong CrcType = 4;
 
-    /// <summary>Reads the member ID and cluster ID from the first bytes of an etcd write-ahead log file.</summary>
-    /// <returns>The IDs; null if the file is empty, truncated, fails its checksum, or is not an etcd write-ahead log.</returns>
+    /// <summary>Null if the file is empty, is truncated, fails its checksum, or is not a write-ahead log.</summary>
     public static WalMetadata? Read(ReadOnlySpan<byte> head)
     {
         uint crc = 0;
@@ -64,8 +57,7 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return null;
     }
 
-    // Computes the CRC-32C (Castagnoli) checksum that etcd's write-ahead log uses. As in Go's crc32.Update, the parameter "seed" is the
-    // checksum of the preceding data.
+    // CRC-32C (Castagnoli). As in Go's crc32.Update, the seed is the checksum of the preceding data.
     private static uint Checksum(uint seed, byte[] data)
     {
         uint crc = ~seed;
@@ -77,8 +69,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Parses a protobuf message of the type walpb.Record or etcdserverpb.Metadata from etcd's write-ahead log. Both message types have two
-    // numeric fields. walpb.Record also has a third field, which holds bytes. A message with any other field is treated as invalid.
+    // Parses a walpb.Record or an etcdserverpb.Metadata. Both have two numeric fields, and Record has a third with bytes. Any other field
+    // makes the message invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

@@ -10,17 +10,17 @@ internal enum FileFindingKind
     Owner,
     Mode,
 
-    /// <summary>The kubeadm configuration file on the host differs from the desired content.</summary>
+    /// <summary>The kubeadm configuration differs from the desired content.</summary>
     Content,
 
-    /// <summary>The CA certificate on the host differs from the CA certificate in the staging folder.</summary>
+    /// <summary>The CA certificate differs from the staged one.</summary>
     Ca,
     Certificate,
 
-    /// <summary>A private key on the host does not match its certificate, or could not be compared with that certificate.</summary>
+    /// <summary>A private key does not match its certificate, or could not be compared with it.</summary>
     Key,
 
-    /// <summary>The host has a file that should not exist. EtcdHa does not replace or remove that file.</summary>
+    /// <summary>The file should not exist. EtcdHa does not replace or remove it.</summary>
     Unexpected,
 }
 
@@ -35,7 +35,5 @@ internal sealed record FileFinding(FileFindingKind Kind, string Expected, string
     };
 }
 
-/// <summary>
-/// The result of checking one file on a host: the output object that the operator sees, and the problems that were found.
-/// </summary>
+/// <summary>The result of checking one file: the row that the operator sees, and its problems.</summary>
 internal sealed record CheckedFile(EtcdFileCheck Row, IReadOnlyList<FileFinding> Findings);

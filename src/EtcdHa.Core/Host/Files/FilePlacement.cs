@@ -2,25 +2,18 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>
-/// Installs files on a host, one of which is a CA certificate. Only missing or changed files are written. The installation is refused if
-/// the host already has a different CA certificate.
-/// </summary>
+/// <summary>Writes the missing or changed files on a host, and can refuse to replace a different CA certificate.</summary>
 internal static class FilePlacement
 {
-    /// <summary>
-    /// Compares the desired files with the files on a host, and returns the changes that are needed. Does not change the host.
-    /// </summary>
-    /// <param name="caPath">The path of the CA certificate on the host. <paramref name="steps"/> must install a file at this path.</param>
-    /// <param name="refusal">The error to throw if the host's CA certificate differs from the desired one. Pass null to allow the host's CA
-    /// certificate to be replaced.</param>
+    /// <summary>Returns the changes that the host needs, without making them.</summary>
+    /// <param name="caPath">One of <paramref name="steps"/> must install the CA certificate at this path.</param>
+    /// <param name="refusal">Thrown if the host has a different CA certificate. Null allows replacing it.</param>
     public static IReadOnlyList<StepChange> Decide(
         IReadOnlyList<HostStep> steps, HostState state, string caPath, EtcdHostException? refusal)
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // The host's CA certificate conflicts with the desired one if its content differs. It also conflicts if the path is not a regular
-        // file, for example if it is a symbolic link.
+        // A path that is not a regular file, such as a symbolic link, also counts as another CA.
         const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
             && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
@@ -28,7 +21,6 @@ internal static class FilePlacement
             : changes;
     }
 
-    /// <summary>Applies file and directory changes to a host, and logs each change.</summary>
     /// <returns>One result per step, including unchanged steps.</returns>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)

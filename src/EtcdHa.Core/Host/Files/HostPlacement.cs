@@ -4,28 +4,19 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>
-/// <para>Builds the script that applies directory and file changes on a host. The script first creates the directories. It then reads each
-/// file from standard input, writes it to a private temporary directory, and verifies it. Finally, it renames the files to their real paths
-/// and syncs them to disk, so that a power failure cannot leave an empty file.</para>
-/// <para>Files in the SSH user's home directory are written as that user, because root would follow any symbolic links that the user has
-/// placed there. The script first writes root's files to their temporary directories, and then writes the SSH user's files.</para>
-/// <para>The script removes its temporary directories when it exits. If a power failure leaves any behind, a later EtcdHa command removes
-/// them.</para>
-/// <para>The script is safe to run again after a dropped connection: it removes the temporary directories of earlier attempts, and installs
-/// the same content again.</para>
-/// </summary>
+/// <summary>Builds the script that applies directory and file changes on a host.</summary>
+/// <remarks>The script writes each file from standard input to a private temporary directory, and verifies it. It then renames and syncs
+/// the files, so that a power failure cannot leave an empty file. Files in the SSH user's home come after root's files and are written as
+/// that user, because root would follow the user's symbolic links. The script removes its temporary directories at exit, and a later
+/// command removes those that a power failure left. It is safe to repeat after a dropped connection.</remarks>
 internal static class HostPlacement
 {
     private static string Functions => ShellScript.Load("placement.sh");
 
-    /// <summary>
-    /// Returns the shell script that applies file and directory changes on a host. Also returns the file contents that must be sent to the
-    /// script's standard input.
-    /// </summary>
-    /// <param name="changes">The changes that <see cref="StepComparer"/> found. Unchanged files and all systemd units are skipped.</param>
-    /// <param name="placement">A unique ID of letters and digits, used in the names of the temporary directories.</param>
-    /// <param name="attempt">The number of this attempt to run the script, from 1 to 9.</param>
+    /// <summary>Returns the script, and the file contents for its standard input.</summary>
+    /// <param name="changes">From <see cref="StepComparer"/>. Unchanged files and systemd units are skipped.</param>
+    /// <param name="placement">A unique ID of letters and digits, for the names of the temporary directories.</param>
+    /// <param name="attempt">From 1 to 9.</param>
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
@@ -71,9 +62,8 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // Returns the shell script lines that create temporary directories for the files being copied to a host. The lines first set shell
-    // traps that delete these directories when the script exits. SIGPIPE is trapped too, because a write to a closed SSH connection would
-    // otherwise kill the shell before it deletes the directories.
+    // The traps that delete the temporary directories are set first. They include SIGPIPE, because a write to a closed connection would
+    // otherwise kill the shell before it cleans up.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
@@ -87,8 +77,7 @@ internal static class HostPlacement
         ];
     }
 
-    // Returns the script lines that write the temporary files and verify their checksums. One sha256sum call verifies all files, because
-    // starting a process per file is slow. Only if that call finds a mismatch does the script verify the files one by one.
+    // One sha256sum verifies all files, because a process per file is slow. Only after a mismatch are they verified one by one.
     private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),
@@ -100,8 +89,7 @@ internal static class HostPlacement
         $"sync -- {Words(files)}",
     ];
 
-    // Returns the script lines that rename the temporary files to their final paths. The script ignores signals meanwhile, so that it
-    // cannot be stopped between replacing a certificate and replacing its private key.
+    // Signals are ignored during the renames, so that the script cannot stop between replacing a certificate and replacing its key.
     private static IEnumerable<string> PutAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         "trap '' HUP INT PIPE TERM",

@@ -1,11 +1,8 @@
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>
-/// The files other than etcd.yaml in a host's static pod folder. The kubelet treats each of these files as a pod manifest.
-/// </summary>
-/// <param name="Others">The paths of these files, including symbolic links. Files whose names start with a dot are excluded, because the
-/// kubelet ignores them.</param>
-/// <param name="OtherEtcds">The paths in <paramref name="Others"/> that are etcd manifests.</param>
+/// <summary>The files other than etcd.yaml in a host's static pod folder. The kubelet treats each as a pod manifest.</summary>
+/// <param name="Others">Includes symbolic links, but not names that start with a dot, which the kubelet ignores.</param>
+/// <param name="OtherEtcds">Those of <paramref name="Others"/> that are etcd manifests.</param>
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
 {
     private const string Script = $$"""
@@ -21,10 +18,7 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         echo 'folder|'
         """;
 
-    /// <summary>
-    /// A query that lists the files in a host's static pod folder. The query's result is null if the host's output contains no listing of
-    /// that folder.
-    /// </summary>
+    /// <summary>The result is null if the host did not list the folder.</summary>
     public static HostQuery<ManifestFolder?> Query { get; } = new(
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), answer.Values("foreign-etcd")));
 }

@@ -4,23 +4,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>
-/// Describes the host directories and files that a member's static pod manifest mounts as volumes. All paths are host paths.
-/// </summary>
-/// <param name="Same">The mounted paths that resolve to the data directory that the topology specifies, even if they are spelled
-/// differently.</param>
-/// <param name="Empty">The mounted directories that contain no etcd write-ahead log.</param>
-/// <param name="ConfigLines">Lines from the mounted files, keyed by file path. All mounted files are read, because any of them could be
-/// etcd's configuration file.</param>
+/// <summary>The directories and files that a member's manifest mounts as volumes. All paths are host paths.</summary>
+/// <param name="Same">The paths that resolve to the topology's data directory, however they are spelled.</param>
+/// <param name="Empty">The directories that contain no write-ahead log.</param>
+/// <param name="ConfigLines">Lines by file path. All mounted files are read, because any could be etcd's configuration file.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
-    // The shell function that inspects the volumes of etcd's static pod manifest on a host. A shell cannot parse YAML, so the function
-    // reports every host path that could be etcd's data directory or configuration file. On the workstation, the PodVolumes class then
-    // selects the paths that etcd actually uses. Downloading and parsing the manifest before inspecting the volumes would cost an extra SSH
-    // round trip in every status query.
+    // A shell cannot parse YAML, so the function reports every path that could be the data directory or the configuration file, and
+    // PodVolumes selects among them. Parsing the manifest first would cost another round trip in every status query.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
-    /// <summary>An empty set of volumes, used when the volumes of a host's etcd manifest are unknown.</summary>
+    /// <summary>Used when the volumes are unknown.</summary>
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(

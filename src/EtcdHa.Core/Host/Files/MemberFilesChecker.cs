@@ -8,8 +8,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Checks the certificate and key files on a member's host. Every file that the kubeadm HA etcd guide installs on a host must exist and be
-/// valid. Additional files are reported. The check never copies a private key off the host.
+/// Checks that every certificate and key of the kubeadm guide exists on a member's host and is valid, and reports other files. No private
+/// key leaves the host.
 /// </summary>
 internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
@@ -26,8 +26,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private readonly AccessPolicy _access = target.Access;
 
     /// <summary>
-    /// Returns a query that checks the certificate and key files on a member's host, and yields one result per file. The results for the
-    /// expected files come first, in the order of the file listing in the kubeadm HA etcd guide. The results for unexpected files follow.
+    /// Yields one result per file: first the expected files in the order of the kubeadm guide's listing, then the unexpected ones.
     /// </summary>
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
@@ -185,9 +184,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             : findings;
     }
 
-    // Checks that a private key file on the host belongs to its certificate. The check compares the certificate's public key with the
-    // public key that is derived from the private key. If the staging folder has an identical copy of the private key file, the public key
-    // is derived from that copy. If there is no such copy, the check uses the public key that the host reported.
+    // The public key comes from the staging folder if that has an identical copy of the key file, and otherwise from the host.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, HostAnswer answer)
     {
         string certificateName = name[..^".key".Length] + ".crt";

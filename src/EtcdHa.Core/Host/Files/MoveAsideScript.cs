@@ -11,16 +11,13 @@ namespace EtcdHa.Core.Host.Files;
 /// </summary>
 internal static class MoveAsideScript
 {
-    /// <summary>The exit code of a script that refuses to move a data directory's contents because etcd is still using them.</summary>
+    /// <summary>The exit code if the data cannot be moved because etcd still uses it.</summary>
     public const int InUse = 78;
 
-    /// <summary>The exit code of the script that stops etcd, if etcd is still running when the timeout expires.</summary>
+    /// <summary>The exit code if etcd is still running at the timeout.</summary>
     public const int StillRunning = 79;
 
-    /// <summary>
-    /// The shell function <c>aside FROM TO</c>, which renames the file or directory FROM to TO. It does nothing if FROM does not exist, and
-    /// fails if TO already exists.
-    /// </summary>
+    /// <c>aside FROM TO</c> renames a file or directory. It does nothing if FROM does not exist, and fails if TO exists.
     public const string Aside = """
         aside() {
             [ -e "$1" ] || [ -L "$1" ] || return 0
@@ -33,26 +30,17 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// The shell command that renames a leftover etcd.yaml.stopped file by appending a timestamp. EtcdHa stops etcd by renaming the current
-    /// manifest to etcd.yaml.stopped, so that file name must be free. A script that uses this command must first include
-    /// <see cref="Functions"/>.
+    /// Appends a timestamp to a leftover etcd.yaml.stopped, because stopping etcd needs that name. Requires <see cref="Functions"/>.
     /// </summary>
     public static string ArchiveStoppedManifest { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
-    /// <summary>
-    /// The shell functions for moving etcd's data to another folder, and for checking whether processes are still running.
-    /// </summary>
-    /// <remarks>
-    /// <para><c>data_aside DIRECTORY LOG</c> moves the "member" folder out of etcd's data directory (DIRECTORY), into a new sibling
-    /// directory. If the data directory is a mount point or a link, the "member" folder is instead renamed within the data directory. The
-    /// data directory itself is never moved. The write-ahead log directory (LOG) is renamed if it is outside the "member" folder.</para>
-    /// <para>A data directory counts as in use if a process holds the file lock (flock) on its database. It also counts as in use if a
-    /// process named etcd has the directory on its command line. That second check ignores processes that run as a different user than the
-    /// script.</para>
-    /// <para><c>runs PID:START …</c> checks whether any of the given processes is still running. Each process is identified by its ID and
-    /// its start time.</para>
-    /// </remarks>
+    /// <summary>The shell functions that move etcd's data aside, and check whether processes are still running.</summary>
+    /// <remarks><c>data_aside DIRECTORY LOG</c> moves the "member" folder into a new sibling of the data directory, or renames it in place
+    /// if the data directory is a mount point or a link. The data directory itself never moves. LOG, the write-ahead log directory, is
+    /// renamed if it is outside "member". The data is in use if a process holds the flock on its database, or if an etcd of the script's
+    /// own user has the directory on its command line. <c>runs PID:START …</c> checks whether any of these processes is still
+    /// running.</remarks>
     public const string Functions = Aside + """
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
         is_mount() { cut -d' ' -f5 /proc/self/mountinfo | grep -Fxq -e "$(cd -- "$1" && pwd -P)"; }
@@ -84,16 +72,12 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script then waits until the given etcd
-    /// processes have exited and no other process uses etcd's data. If etcd does not exit, or if the script is interrupted, the script
-    /// moves the manifest back, so that the kubelet keeps managing etcd. Commands that are appended to the script can also move the
-    /// manifest back, by calling the shell function <c>back</c>.
+    /// Returns a script that stops etcd by moving its manifest away, and waits until the given processes have exited and the data is not in
+    /// use. After a timeout or an interruption it moves the manifest back. Appended commands can do the same with <c>back</c>.
     /// </summary>
-    /// <param name="wait">How long to wait for the processes to exit.</param>
-    /// <param name="isForGood">Whether to also wait until 3 seconds have passed without any etcd process. If etcd is crash-looping, the
-    /// kubelet may start etcd once more before the kubelet notices that the manifest is gone.</param>
-    /// <param name="keptAs">The path to move the manifest to. If null, the manifest moves to the parent of the static pod folder, and gets
-    /// a timestamp in its name.</param>
+    /// <param name="isForGood">Whether to also wait for 3 seconds without any etcd. The kubelet may start a crash-looping etcd once more
+    /// before it notices that the manifest is gone.</param>
+    /// <param name="keptAs">Where the manifest goes; null for a timestamped name in the parent of the static pod folder.</param>
     public static string Stop(
         string manifest, IEnumerable<EtcdProcess> etcds, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
     {

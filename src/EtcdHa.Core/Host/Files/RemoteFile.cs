@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>A large file on a host, such as a snapshot. Transfers are binary, use one SSH channel, and need little memory.</summary>
-/// <param name="Length">The size of the file in bytes.</param>
+/// <param name="Length">In bytes.</param>
 internal sealed record RemoteFile(HostSession Session, string Path, long Length)
 {
     /// <summary>
@@ -21,7 +21,6 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Finds a file on a host.</summary>
     /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>: the file does not exist.</exception>
     public static async Task<RemoteFile> OpenAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
@@ -84,7 +83,7 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
         }
     }
 
-    /// <summary>Computes the SHA-256 of the file on the host, in lower-case hex.</summary>
+    /// <summary>Returns the SHA-256 in lower-case hex, computed on the host.</summary>
     public async Task<string> HashAsync(CancellationToken cancellationToken)
     {
         string script = $"{Sha256Function}sha256 < {PosixShell.Quote(Path)}\n";

@@ -9,8 +9,7 @@ namespace EtcdHa.Core.Host.Files;
 internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, KubeletOptions options)
 {
     /// <summary>
-    /// The etcd certificate and key files that an uninstall removes, relative to the certificates directory. Other files in that directory,
-    /// such as a control plane's certificates, are kept.
+    /// Relative to the certificates directory. An uninstall keeps the other files there, such as a control plane's certificates.
     /// </summary>
     public static IReadOnlyList<string> CertificateFiles { get; } =
         [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName).SelectMany(n => new[] { n + ".crt", n + ".key" })];
@@ -18,10 +17,7 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
     public string Manifest => UnixPath.Join(options.ManifestDirectory, "etcd.yaml");
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
 
-    /// <summary>
-    /// The command-line argument <c>--config=PATH</c>, where PATH is this member's KubeletConfiguration file. If a running kubelet has this
-    /// argument, it uses that file.
-    /// </summary>
+    /// <summary>A running kubelet that has this argument uses this member's KubeletConfiguration file.</summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 
     public string Certificates => topology.CertificatesDirectory;

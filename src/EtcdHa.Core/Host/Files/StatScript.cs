@@ -20,14 +20,11 @@ internal static class StatScript
     // Replaces the NUL characters between the command-line arguments of a process.
     private const char ArgumentSeparator = '\x1f';
 
-    // The shell function that inspects files and directories on a host. The function starts only two processes for any number of paths,
-    // because starting processes is slow. The function appends "/." to each directory path, so that a symbolic link to a directory is
-    // followed. It stores the output of sha256sum in the shell variable $sums, for use by later parts of the same script. Note that
-    // sha256sum prefixes an output line with a backslash if the file name on that line contains a backslash.
+    // Starts only two processes for any number of paths. It appends "/." to each directory, so that a link to a directory is followed.
+    // Later parts of the script use the output of sha256sum in $sums. A line there starts with a backslash if its file name contains one.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
-    /// <summary>Returns a shell script that prints the state of the given paths and systemd units on a host.</summary>
-    /// <param name="paths">The paths to inspect. Each path is absolute or starts with <c>~/</c>.</param>
+    /// <param name="paths">Each is absolute or starts with <c>~/</c>.</param>
     /// <param name="others">More units, whose properties later parts of the script read. They have no properties if systemd fails.</param>
     public static string Script(IEnumerable<string> paths, IReadOnlyList<string> units, IEnumerable<string>? others = null)
     {
@@ -40,8 +37,7 @@ internal static class StatScript
             + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
     }
 
-    /// <summary>Parses the states of paths and systemd units from the output of <see cref="Script"/>.</summary>
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output does not have the expected format.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public static HostState Read(RemoteAnswer answer, IReadOnlyList<string> paths, IReadOnlyList<string> units)
     {
         string[][] lines = [.. answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator))];
@@ -59,7 +55,6 @@ internal static class StatScript
             : throw answer.Unreadable();
     }
 
-    /// <summary>Parses the state of a systemd unit from a host's response.</summary>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the response has no line that describes a unit.</exception>
     public static UnitState ReadUnitLine(RemoteAnswer answer)
         => answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator)).FirstOrDefault(IsUnit) is { } fields

@@ -10,10 +10,7 @@ internal static class ImagePuller
     private const int PullFailed = 77;
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// Returns the digest of a container image on a host, and the name of the container tool (such as crictl) that reported the digest.
-    /// Returns null if the digest is unknown. Changes nothing on the host.
-    /// </summary>
+    /// <summary>Returns the image's digest and the tool that reported it, such as crictl; null if the digest is unknown.</summary>
     public static async Task<(string Digest, string Tool)?> DigestAsync(
         HostSession session, string image, KubeletFacts facts, CancellationToken cancellationToken)
     {
@@ -30,7 +27,7 @@ internal static class ImagePuller
         }
         catch (EtcdTimeoutException)
         {
-            // If the container tool hangs, report the image digest as unknown instead of failing. The digest is only informational.
+            // The digest is only informational, so a tool that hangs is not an error.
             return null;
         }
     }
@@ -42,13 +39,10 @@ internal static class ImagePuller
         return ImageTool.Choose(runtime?.Runtime, EndpointOf(runtime), facts.ImageTools);
     }
 
-    /// <summary>
-    /// Pulls the topology's etcd image and the container runtime's sandbox (pause) image on a host, unless the images are already present.
-    /// The tool that pulls the images, such as crictl, depends on the host's container runtime.
-    /// </summary>
-    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c> or <c>SandboxImagePullFailed</c>: an image could not be pulled. The
-    /// errors of <see cref="Choose"/> can also occur.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>: a command on the host timed out.</exception>
+    /// <summary>Pulls the etcd image and the runtime's sandbox (pause) image, unless they are present.</summary>
+    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and the errors of
+    /// <see cref="Choose"/>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     public static async Task<EtcdHostImage> PullAsync(
         HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -101,8 +95,7 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns the container runtime's sandbox (pause) image, or null if the image is unknown. With Docker Engine, the kubelet chooses the
-    /// sandbox image. For Docker, this method therefore returns the pause image from kubeadm's image list.
+    /// Null if unknown. With Docker Engine the kubelet chooses the image, so it is the pause image of kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
@@ -129,12 +122,11 @@ internal static class ImagePuller
         return (tool, runtime);
     }
 
-    // Returns the container runtime's CRI endpoint. Returns null for Docker Engine, which has no CRI endpoint.
+    // Docker Engine has no CRI endpoint.
     private static string? EndpointOf(ObservedRuntime? runtime)
         => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
-    // Returns a hint for the error message about an image that ctr failed to pull. The hint says that ctr ignores some of containerd's
-    // registry settings. The kubelet does use those settings, so it may still be able to pull the image.
+    // ctr ignores some of containerd's registry settings. The kubelet uses them, so it may still be able to pull the image.
     private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
@@ -144,9 +136,8 @@ internal static class ImagePuller
                 + " Install crictl on the host, so that images are pulled with all of containerd's settings.";
     }
 
-    // Returns a script that chooses which directory of registry settings to pass to ctr. containerd's config_path can list several such
-    // directories, but ctr accepts only one. Like containerd (HostDirFromRoot), the script picks the first directory that has a subfolder
-    // named after the registry or named _default. For a registry with a port, both host:5000 and host_5000_ are valid subfolder names.
+    // containerd's config_path can list several directories, but ctr accepts only one. Like containerd (HostDirFromRoot), the script picks
+    // the first that has a subfolder named after the registry (host:5000 or host_5000_) or _default.
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];

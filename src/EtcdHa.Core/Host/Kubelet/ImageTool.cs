@@ -3,9 +3,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>
-/// A command-line tool that can pull container images, such as crictl, together with the shell commands that invoke the tool.
-/// </summary>
+/// <summary>A tool that pulls container images, such as crictl, and the shell commands that invoke it.</summary>
 /// <param name="Inspect">The shell command that prints details of the image named in <c>$image</c>, including its ID or digest. If the host
 /// lacks the image, the command prints nothing or fails.</param>
 /// <param name="Pull">The shell command that pulls the image named in <c>$image</c>. For ctr, <c>$hosts</c> names the directory that
@@ -15,10 +13,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// if the tool can run only pods, not single containers.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
-    /// <summary>
-    /// A shell command that prints the details of a container image as one line that starts with <c>image|</c>. The command must run after
-    /// <see cref="QueryScript"/>, which stores the details in <c>$found</c>.
-    /// </summary>
+    /// <summary>Prints <c>$found</c> as one line that starts with <c>image|</c>. Must run after <see cref="QueryScript"/>.</summary>
     public const string PrintFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
@@ -29,35 +24,22 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
         + " --user 0:0 --volume \"$folder:/work\" --workdir /work \"$image\"";
 
-    /// <summary>
-    /// The command-line tools that EtcdHa can use to pull container images. If a host's container runtime is unknown, the tools are tried
-    /// in this order.
-    /// </summary>
+    /// <summary>If the host's runtime is unknown, the tools are tried in this order.</summary>
     public static IReadOnlyList<string> Names { get; } = ["crictl", "ctr", "podman", "docker"];
 
-    /// <summary>
-    /// Chooses the command-line tool with which to pull container images on a host. A tool is preferred if it uses the same image store as
-    /// the kubelet's container runtime. Returns null if the host has no supported tool.
-    /// </summary>
+    /// <summary>Prefers a tool that shares the runtime's image store. Null if the host has no supported tool.</summary>
     public static ImageTool? Choose(EtcdContainerRuntime? runtime, string? endpoint, IEnumerable<string> present)
     {
         string? name = Preference(runtime).Concat(Names).FirstOrDefault(present.Contains);
         return name is null ? null : Of(name, endpoint);
     }
 
-    /// <summary>Checks whether this tool pulls container images into the image store that the given container runtime uses.</summary>
     public bool SharesStoreWith(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
 
-    /// <summary>
-    /// Whether this tool ignores containerd's registry settings when it pulls an image. This is true only for ctr, because ctr bypasses the
-    /// CRI.
-    /// </summary>
+    /// <summary>ctr bypasses the CRI, and with it containerd's registry settings.</summary>
     public bool IgnoresRuntimeSettings => Name == "ctr";
 
-    /// <summary>
-    /// Returns the registry of a container image, including the registry's port. If the part of the image name before the first slash looks
-    /// like a host name, that part is the registry. Otherwise the registry is Docker Hub.
-    /// </summary>
+    /// <summary>Includes the port. The registry is Docker Hub unless the part before the first slash looks like a host name.</summary>
     public static string RegistryOf(string image)
     {
         string first = image.Contains('/') ? image.Split('/')[0] : "";
@@ -78,10 +60,7 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
         return TagBeforeDigest().Replace(image, "@");
     }
 
-    /// <summary>
-    /// Returns a script that inspects a container image. The script stores the image name in <c>$image</c> and the image's details in
-    /// <c>$found</c>, which is empty if the host lacks the image.
-    /// </summary>
+    /// <summary>Sets <c>$image</c>, and stores the image's details in <c>$found</c>, which is empty if the host lacks the image.</summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
         inspect_image() { {{Inspect}}; }
@@ -89,19 +68,13 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>
-    /// Returns a query that reads the details of a container image on a host. The query yields an empty string if the host lacks the image.
-    /// </summary>
+    /// <summary>The result is the image's details; empty if the host lacks the image.</summary>
     public HostQuery<string> Query(string image) => new(QueryScript(image) + PrintFound, answer => answer.Value("image")?.Trim() ?? "");
 
-    /// <summary>
-    /// Extracts a container image's <c>sha256:…</c> ID or digest from the output of a tool such as crictl. Returns null if the output
-    /// contains neither.
-    /// </summary>
+    /// <summary>The <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;
 
-    // Returns the command-line tools that use the same image store as a container runtime, in order of preference. podman shares the image
-    // store of CRI-O. Docker does not share the image store of containerd, even though Docker runs on containerd.
+    // The tools that share the runtime's image store, best first. Docker does not share containerd's store, although it runs on containerd.
     private static string[] Preference(EtcdContainerRuntime? runtime) => runtime switch
     {
         EtcdContainerRuntime.Containerd => ["crictl", "ctr"],

@@ -21,10 +21,7 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
     /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary>
-    /// The shell function <c>answer PROGRAM …</c>, which runs a program with a timeout of 8 seconds. The function fails if the program is
-    /// missing, fails, or times out.
-    /// </summary>
+    /// <c>answer PROGRAM …</c> runs a program, and fails if it is missing, fails, or takes more than 8 seconds.
     public const string AnswerFunction = """
         answer() {
             command -v "$1" >/dev/null 2>&1 || return 1
@@ -33,10 +30,8 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The script that collects facts about the kubelet and the container runtimes on a host. The script reads the path of the kubelet
-    // binary from the kubelet's main systemd unit file. It does not use the path in EtcdHa's systemd drop-in, because that path may point
-    // to an older binary. The script also reads containerd's effective configuration. That configuration may contain registry passwords, so
-    // the script prints only the lines about plugins, cgroups, config_path and the sandbox image.
+    // The kubelet's path comes from its main unit file, because EtcdHa's drop-in may point to an older binary. containerd's configuration
+    // may contain registry passwords, so only the lines about plugins, cgroups, config_path and the sandbox image are printed.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

@@ -7,25 +7,21 @@ namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>The desired kubelet settings for a host, and the changes that the host needs to match those settings.</summary>
 /// <param name="Version">The version from <c>kubelet --version</c>; null if unknown.</param>
-/// <param name="Changes">One entry for each of the kubelet's files, directories and systemd units. An item that is already correct also has
-/// an entry.</param>
+/// <param name="Changes">One entry for each file, directory and unit, including those that are already correct.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Placeholder kubelet settings that are used to inspect a host before its kubelet version is known. The set of configuration files
-    // depends on the kubelet version. These settings select the largest set, so that the inspection covers the files of every version.
+    // The kubelet's version is unknown before the inspection, so these settings select the files of every version.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Installs the kubelet's systemd drop-in and configuration on a host. The format of these files depends on the host's kubelet version
-    /// and container runtime. If anything changed, the method restarts the kubelet and waits until the kubelet runs with the new files. An
-    /// existing KubeletConfiguration file is not deleted, even if the new drop-in does not use that file.
+    /// Installs the drop-in and the configuration for the host's kubelet version and runtime. If anything changed, restarts the kubelet and
+    /// waits until it runs with the new files. An existing KubeletConfiguration file is kept even if the new drop-in does not use it.
     /// </summary>
-    /// <exception cref="EtcdHostException">The host's kubelet failed the checks in <see cref="Query"/>; in this case nothing was changed.
-    /// The method can also fail after the restart, with one of two error IDs. <c>KubeletNotRunning</c>: the kubelet did not start, and the
-    /// error message ends with the kubelet's systemd log. <c>KubeletDropInOverridden</c>: the kubelet is running without the new
+    /// <exception cref="EtcdHostException">The errors of <see cref="Query"/>, before any change. After the restart:
+    /// <c>KubeletNotRunning</c>, with the kubelet's log, or <c>KubeletDropInOverridden</c> if the kubelet runs without the new
     /// configuration.</exception>
     public static async Task<EtcdKubeletService> InstallAsync(
         HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
@@ -86,9 +82,8 @@ internal static class KubeletInstaller
         };
     }
 
-    /// <summary>Returns a query that inspects a host's kubelet and determines which changes the kubelet's configuration needs.</summary>
-    /// <exception cref="EtcdHostException">The kubelet is unusable, or does not support <paramref name="options"/>. This exception is
-    /// thrown when the returned query parses the host's response, not when the query is created.</exception>
+    /// <exception cref="EtcdHostException">The kubelet is unusable, or does not support <paramref name="options"/>. Thrown when the answer
+    /// is parsed, not when the query is created.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new("", Decide)
@@ -133,7 +128,7 @@ internal static class KubeletInstaller
         }
     }
 
-    /// <summary>Returns the error ID for a host whose kubelet is missing or masked; null if the kubelet can be configured.</summary>
+    /// <summary>Null if the kubelet can be configured.</summary>
     public static EtcdError? UnusableReason(UnitState unit, string? version)
         => unit.LoadState == "not-found" ? EtcdError.KubeletServiceNotFound
             : unit.LoadState == "masked" ? EtcdError.KubeletMasked

@@ -9,11 +9,10 @@ internal static partial class KubeletJournal
     private const int MaximumLines = 3;
 
     /// <summary>
-    /// Returns the last distinct error messages from the kubelet's log, without their klog headers. If the log has no errors, returns its
-    /// last messages of any severity.
+    /// Returns the last three distinct errors without their klog headers, joined by <c>"; "</c>. If there are no errors, returns the last
+    /// messages of any severity. Empty if the log is empty.
     /// </summary>
-    /// <param name="journal">The kubelet's log messages, oldest first. They can span several starts of a crashing kubelet.</param>
-    /// <returns>At most three messages, joined by <c>"; "</c>; an empty string if the log is empty.</returns>
+    /// <param name="journal">Oldest first. It can span several starts of a crashing kubelet.</param>
     public static string Excerpt(string journal)
     {
         (string Severity, string Text)[] lines = [.. journal.Split('\n').Where(l => !string.IsNullOrWhiteSpace(l)).Select(Parse)];

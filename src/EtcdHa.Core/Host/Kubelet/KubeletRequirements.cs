@@ -8,15 +8,11 @@ internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;
 
-    /// <summary>
-    /// Returns the problems that would prevent a host's kubelet from starting etcd. Each problem is returned as a pair: the preflight check
-    /// that reports it, and the error that an installation would throw.
-    /// </summary>
+    /// <summary>Returns each problem with the preflight check that reports it, and the error that an installation would throw.</summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)
     {
-        // Check that the host name gives a valid name for the etcd pod. The kubelet names the pod "etcd-" followed by the node name, which
-        // is the host name in lower case.
+        // The kubelet names the pod "etcd-" followed by the node name, which is the host name in lower case.
         string? pod = facts.HostName is { } name ? $"etcd-{name.ToLowerInvariant()}" : null;
         if (pod is not null && (pod.Length > LongestPodName || !PodName().IsMatch(pod)))
         {

@@ -5,11 +5,9 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
 internal static class KubernetesNode
 {
-    // A script that looks for the kubelet's kubeconfig file. If the kubelet has a kubeconfig, the host is a Kubernetes node. The script
-    // searches the running kubelet's command line for the file's path. It also searches the kubelet's systemd unit, because a stopped
-    // kubelet rejoins its Kubernetes cluster when it starts. The unit's environment variables are searched only if ExecStart refers to
-    // variables. A path is ignored if the file does not exist, because kubeadm's drop-in names kubeconfig files even on a host that never
-    // joined a cluster.
+    // A host whose kubelet has a kubeconfig is a Kubernetes node. The script searches the running kubelet's command line, and also its
+    // unit, because a stopped kubelet rejoins when it starts. The unit's environment is searched only if ExecStart refers to variables. A
+    // missing file is ignored, because kubeadm's drop-in names kubeconfigs even on a host that never joined.
     private const string Script = """
         words= files= previous=
         property kubelet.service MainPID
@@ -33,17 +31,12 @@ internal static class KubernetesNode
         done
         """;
 
-    /// <summary>
-    /// The query for the path of the kubelet's kubeconfig. The result is null if the kubelet has no kubeconfig or the file does not exist.
-    /// </summary>
+    /// <summary>The result is the path; null if the kubelet has no kubeconfig or the file does not exist.</summary>
     public static HostQuery<string?> KubeconfigQuery { get; } = new(Script, answer => answer.Value("kubeconfig"))
     {
         Units = [MemberSteps.KubeletUnit],
     };
 
-    /// <summary>
-    /// Returns an error if the host's kubelet has a kubeconfig, which means that the host is a Kubernetes node; otherwise null.
-    /// </summary>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string? kubeconfig)
         => kubeconfig is null ? null : new(EtcdError.KubeletBelongsToCluster, hostName, kubeconfig) { Subject = member };
 }

@@ -16,10 +16,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// </summary>
 internal static class UnitRestart
 {
-    /// <summary>
-    /// The exit code of the script that waits for the kubelet, if the kubelet does not start. The script then also prints the kubelet's
-    /// systemd log.
-    /// </summary>
+    /// <summary>The exit code if the kubelet does not start. The script then also prints the kubelet's log.</summary>
     public const int NotRunning = 70;
 
     private const string Listening = """
@@ -27,9 +24,8 @@ internal static class UnitRestart
 
         """;
 
-    // The script that restarts the kubelet. It prints the condition that a second script must then wait for: either "port" (the kubelet's
-    // healthz port is open) or "start" (the kubelet has also logged its startup message). If the port was already open before the restart,
-    // the condition is always "start", because another program may be listening on that port.
+    // Prints what the second script must wait for: "port" (the healthz port is open) or "start" (the kubelet has also logged its startup
+    // message). A port that was open before the restart may belong to another program, so it means "start".
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start
@@ -42,19 +38,14 @@ internal static class UnitRestart
 
     private static string Wait => PosixShell.Uptime + ShellScript.Load("kubelet-wait.sh");
 
-    /// <summary>Returns the script that reloads systemd, and enables and restarts the kubelet.</summary>
-    /// <param name="isEnabled">Whether the kubelet's systemd unit is already known to be enabled.</param>
-    /// <param name="isVerifiedLater">Whether etcd is checked later in a way that would reveal a failed kubelet
-    /// (<see cref="StepTools.EtcdVerifiesKubelet"/>). If so, the wait for the kubelet can be shorter.</param>
+    /// <param name="isEnabled">Whether the unit is already known to be enabled.</param>
+    /// <param name="isVerifiedLater">Allows a shorter wait. See <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
     public static string Script(string unit, bool isEnabled, bool isVerifiedLater)
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 
-    /// <summary>
-    /// Returns a script that waits for the kubelet to start after a restart. The script is read-only, so it can run while other scripts
-    /// change the host.
-    /// </summary>
-    /// <param name="wait">How long to wait for the kubelet after <c>systemctl restart</c> has returned.</param>
-    /// <param name="restarted">The output of the restart script (<see cref="Script"/>).</param>
+    /// <summary>The script is read-only, so it can run while other scripts change the host.</summary>
+    /// <param name="wait">Counts from the return of <c>systemctl restart</c>.</param>
+    /// <param name="restarted">The output of <see cref="Script"/>.</param>
     public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
     {
         return StatScript.Functions + Listening + string.Create(

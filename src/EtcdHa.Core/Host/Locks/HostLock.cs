@@ -4,17 +4,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// A lock on one host, which prevents other EtcdHa commands from changing that host. A command acquires the lock as part of its first
-/// script that changes the host. Each later script first checks that the command still holds the lock. Between scripts, a heartbeat renews
-/// the lock, which would otherwise expire. The command releases the lock when it ends.
+/// A command's lock on one host. The first script that changes the host acquires it, and each later one first checks that it is still held.
+/// A heartbeat keeps it from expiring between scripts. The command releases it when it ends.
 /// </summary>
-/// <param name="shell">Returns the current remote shell on the host. The shell is replaced after a dropped SSH connection.</param>
+/// <param name="shell">Returns the current shell, which is replaced after a dropped connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    // The timeout for releasing the lock on a host. The value is generous so that the release also succeeds on a busy host. An unreleased
-    // lock would block the next command. After Ctrl+C, a shorter timeout applies.
+    // Generous, because a lock left on a busy host would block the next command. After Ctrl+C, the short timeout applies.
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(20);
 
     private CancellationTokenSource _ending = new();
@@ -27,30 +25,27 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     public bool IsHeld => _isHeld;
 
     /// <summary>
-    /// Remembers the value of the host's change counter. The counter increases whenever EtcdHa changes the host. Before the current command
-    /// changes the host, it compares the counter with the remembered value, to detect changes by other commands. Only the first call of
-    /// this method stores a value, because the command's plan may be based on its first inspection of the host.
+    /// Every change of the host increases its counter, which reveals changes by other commands. Only the first value is kept, because the
+    /// plan may be based on the first inspection.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
-    /// <summary>Acquires the lock on the host. If this command already acquired the lock, checks that the command still holds it.</summary>
+    /// <summary>If this command has already acquired the lock, checks that it still holds it.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepStillRunning</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
-    /// <summary>Runs a script that changes the host, while this command holds the host's lock.</summary>
     /// <param name="stages">The directories in which the script creates temporary files.</param>
-    /// <exception cref="EtcdLockException">The script did not run, and nothing was changed. The error ID is HostLocked, HostLockLost,
-    /// HostChangedConcurrently or HostStepStillRunning.</exception>
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: the script did not
+    /// run.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Warns that an earlier EtcdHa command was interrupted on the host, and removes that command's temporary files. Call this method only
-    /// if the current command has nothing to change on the host. A command that changes the host does this cleanup automatically when it
-    /// acquires the host's lock.
+    /// Warns about an interrupted command and removes its temporary files. Acquiring the lock does both, so only a command that has nothing
+    /// to change needs this method.
     /// </summary>
-    /// <param name="openRun">The ID of the earlier command. The host's journal lists that command as unfinished.</param>
+    /// <param name="openRun">The ID of the run that the host's journal lists as unfinished.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -61,13 +56,12 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // An earlier command appeared to have been interrupted. However, it still holds the host's lock, so it is still running. Do
-                // not delete that command's temporary files, because it will delete them itself.
+                // The other command holds the lock, so it is still running, and will delete its temporary files itself.
             }
         }
     }
 
-    /// <summary>Releases this command's lock on the host. If the host is unreachable, the lock stays in place until it expires.</summary>
+    /// <summary>If the host is unreachable, the lock stays until it expires.</summary>
     public async Task ReleaseAsync()
     {
         await _ending.CancelAsync();
@@ -128,9 +122,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Returns only a remote script's own output, without the output of the locking code that runs before the script. The locking code
-    // acquires the host's lock, writes the journal, and finally prints a marker line. If the marker line is missing, the script never
-    // started, and this method returns null.
+    // The locking code prints a marker line before the script's own output. Null if the marker is missing, because the script never
+    // started.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -139,8 +132,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         return start == 0 && !all.StartsWith(line) ? null : output with { Output = output.Output[(start + line.Length)..] };
     }
 
-    // Periodically renews the lock on the host. A failed renewal is not an error, because the next script that changes the host checks
-    // whether the lock is still held.
+    // A failed renewal is not an error, because the next change checks whether the lock is still held.
     private async Task HeartbeatAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(run.Times.Heartbeat);
@@ -148,14 +140,12 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // Let the script that renews the host's lock run to its end, even after a cancellation. A canceled script takes time to
-                // stop, so it could still be running when another script releases the lock.
+                // A canceled script takes time to stop, and could still be running when the lock is released. Let this one run to its end.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {
-                // sudo failed on the host, so stop renewing the host's lock and let it expire. Renewing or releasing the lock needs sudo
-                // again, and repeated sudo failures could lock the user's account.
+                // Let the lock expire. Renewing or releasing it needs sudo again, and repeated failures could lock the user's account.
                 run.Log.Verbose($"{shell().Host}: stopped sending lock heartbeats: {e.Message}");
                 _mayBeHeld = false;
                 return;

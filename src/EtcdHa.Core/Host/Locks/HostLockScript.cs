@@ -2,15 +2,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>
-/// <para>The shell scripts that manage a host's lock file and journal file. The scripts run as root. Both files consist of lines with
-/// fields separated by '|'.</para>
-/// <para>The lock file records which EtcdHa command has locked the host, and when that command last renewed the lock. The lock file is in
-/// /run, so a reboot removes it. Scripts use flock(1) so that only one script at a time modifies the lock file.</para>
-/// <para>While a script is changing the host, the script also holds a flock on a separate file. No other command can lock the host until
-/// that script exits, even if the workstation that started the script has disconnected.</para>
-/// <para>The journal file survives a reboot. Each update replaces the journal file atomically and flushes it to disk.</para>
-/// </summary>
+/// <summary>The scripts that manage a host's lock file and journal. They run as root, and both files have lines of '|'-separated
+/// fields.</summary>
+/// <remarks>The lock file names the holder and its last renewal. It is in /run, so a reboot removes it, and flock(1) serializes changes to
+/// it. A script that changes the host also holds a flock on a separate file, so no other command can lock the host until that script exits,
+/// even if its workstation has disconnected. The journal survives a reboot: each update replaces it atomically and flushes it to
+/// disk.</remarks>
 internal static class HostLockScript
 {
     /// <summary>The exit code if another command holds the host's lock.</summary>
@@ -29,14 +26,12 @@ internal static class HostLockScript
     public const int NoFlock = 94;
 
     /// <summary>
-    /// A marker line in the output of a remote script that changes the host. The marker is printed after the host's lock is acquired. It
-    /// separates the output of the locking code from the output of the actual change.
+    /// The line that separates the output of the locking code from that of the change. It is printed once the lock is acquired.
     /// </summary>
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every query of a host. The script prints the host's change counter, a number that increases whenever
-    /// EtcdHa changes the host. If the host's journal shows an unfinished EtcdHa command, the script also prints that command's ID.
+    /// Part of every query. Prints the counter that every change of the host increases, and the ID of an unfinished run, if any.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -44,15 +39,12 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>
-    /// The read-only script that prints the host's lock file and the EtcdHa commands recorded in the host's journal, newest last.
-    /// </summary>
+    /// <summary>Prints the lock file and the runs in the journal, newest last.</summary>
     public static string ReadJournal => ReadHolder + """
         for file in /var/lib/etcdha/runs/* "$journal"; do print_file journal "$file"; done
 
         """;
 
-    /// <summary>The read-only script that prints the host's lock file.</summary>
     public static string ReadHolder => Functions + """
         if [ -e "$lock" ]; then
             now
@@ -64,17 +56,14 @@ internal static class HostLockScript
 
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
 
-    // The shell functions that are shared by the scripts that lock and unlock a host. The functions must work in dash, bash and BusyBox.
-    // They therefore avoid flock -w, which BusyBox does not support.
+    // These functions must work in dash, bash and BusyBox, so they avoid flock -w, which BusyBox lacks.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes that
-    // command's temporary files. The host's journal lists the directories that contain those files. Deleting the files is safe, because no
-    // script of the interrupted command is still running.
+    // Acquires the lock, and deletes an interrupted command's temporary files in the directories that the journal lists. That is safe,
+    // because none of that command's scripts is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
-    // The shell code that is appended to every script that changes the host. It writes the script's exit code to the host's journal. If the
-    // exit code is 128 or more, the journal records that a signal stopped the script.
+    // Follows every change, and writes its exit code to the journal. 128 or more means that a signal stopped the script.
     private const string End = """
 
         )
@@ -93,23 +82,18 @@ internal static class HostLockScript
     public static string Acquire(HostRun run, bool isHeld)
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
-    /// <summary>
-    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
-    /// its start and end in the host's journal.
-    /// </summary>
-    /// <param name="isHeld">Whether the current EtcdHa command acquired the host's lock earlier. If true, the script fails if the command
-    /// no longer holds the lock.</param>
-    /// <param name="seen">The value of the host's change counter when the current command inspected the host. The counter increases
-    /// whenever EtcdHa changes the host, so a different value reveals a change by another command. Pass null to skip this check.</param>
-    /// <param name="stages">The directories in which the script creates temporary files. The journal records these directories, so that a
-    /// later command can delete files that a power failure left behind.</param>
+    /// <summary>Makes a script hold the host's lock while it runs, and record its start and end in the journal.</summary>
+    /// <param name="isHeld">Whether this command acquired the lock earlier. If so, the script fails if the lock was lost.</param>
+    /// <param name="seen">The change counter at this command's inspection, which reveals a change by another command; null to skip the
+    /// check.</param>
+    /// <param name="stages">The directories of the script's temporary files. The journal records them for the cleanup after a power
+    /// failure.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // The script that changes the host runs in a subshell. The parent shell ignores signals, so it keeps its file lock (flock) until
-        // the subshell has exited. If a signal could end the parent shell early, another EtcdHa command could lock the host while the
-        // subshell is still changing it.
+        // The parent shell ignores signals, so that it keeps its flock until the subshell has exited. Otherwise another command could lock
+        // the host while the subshell is still changing it.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -123,7 +107,6 @@ internal static class HostLockScript
             """ + text + End;
     }
 
-    /// <summary>Returns the heartbeat script, which renews the lock.</summary>
     public static string Heartbeat(HostRun run) => Variables(run, true, null) + Functions + """
         open_mutex
         [ "$(field "$lock" run)" = "$run" ] || exit 91
@@ -134,8 +117,7 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the host's lock. If the current EtcdHa command is still changing the host, the script first waits for
-    /// that change to end. The script also archives the host's journal, unless the journal shows that the last change was interrupted.
+    /// First waits for a running change of this command. Also archives the journal, unless the last change was interrupted.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
@@ -153,8 +135,7 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that forcibly removes the host's lock and prints which EtcdHa command held the lock. If that command is still changing
-    /// the host, the script waits up to ten seconds for the change to finish. If the change does not finish in that time, the script fails.
+    /// Removes the lock by force and prints its holder. Fails if the holder is still changing the host after ten seconds.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

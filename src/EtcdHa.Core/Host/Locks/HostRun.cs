@@ -2,17 +2,11 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>
-/// Identifies one execution of a cmdlet that changes hosts, and holds the log of that execution. A <see cref="HostSession"/> that was
-/// opened without a <see cref="HostRun"/> cannot change its host.
-/// </summary>
+/// <summary>One execution of a cmdlet that changes hosts. A <see cref="HostSession"/> without a run cannot change its host.</summary>
 internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {
     public LockTimes Times { get; init; } = LockTimes.Default;
 
-    /// <summary>
-    /// Whether the cmdlet has failed even though all of its commands on the host succeeded. This happens, for example, if etcd does not
-    /// become healthy.
-    /// </summary>
+    /// <summary>Whether the run has failed although all its scripts succeeded, for example because etcd did not become healthy.</summary>
     public bool HasFailed { get; set; }
 }

@@ -5,8 +5,5 @@ namespace EtcdHa.Core.Host.Locks;
 /// <param name="Expiry">How long after the last renewal another command may take over the lock.</param>
 internal sealed record LockTimes(TimeSpan Heartbeat, TimeSpan Expiry)
 {
-    /// <summary>
-    /// The default timing of a host lock: the holder renews the lock every 10 s, and the lock expires 40 s after the last renewal.
-    /// </summary>
     public static LockTimes Default { get; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40));
 }

@@ -3,16 +3,12 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>
-/// Identifies one execution of a cmdlet. EtcdHa writes these values to the lock and the journal on each host, so that other operators can
-/// see who is changing the cluster.
-/// </summary>
+/// <summary>Identifies a run in each host's lock and journal, so that other operators can see who is changing the cluster.</summary>
 /// <param name="RunId">A unique ID made of a timestamp and a random suffix. It contains only letters, digits and '-'.</param>
-/// <param name="Owner">The operator who runs the cmdlet, as <c>user@workstation</c>.</param>
+/// <param name="Owner"><c>user@workstation</c>.</param>
 /// <param name="Cluster">The names of the cluster's members.</param>
 internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster)
 {
-    /// <summary>Creates the identity of a new cmdlet execution in this process, with a unique ID.</summary>
     public static RunIdentity OfThisProcess(string command, DateTimeOffset now) => new(
         now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z-'", CultureInfo.InvariantCulture)
             + Convert.ToHexString(RandomNumberGenerator.GetBytes(4)).ToLowerInvariant(),

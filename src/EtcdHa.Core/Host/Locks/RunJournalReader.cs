@@ -9,10 +9,7 @@ namespace EtcdHa.Core.Host.Locks;
 /// </summary>
 internal static class RunJournalReader
 {
-    /// <summary>
-    /// Returns every cmdlet execution that a host's journal records, newest first. The execution that currently holds the host's lock is
-    /// included even if the journal does not list it.
-    /// </summary>
+    /// <summary>Returns every run, newest first. The holder of the lock is included even if the journal does not list it.</summary>
     /// <param name="answer">The output of <see cref="HostLockScript.ReadJournal"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
     {
@@ -26,9 +23,7 @@ internal static class RunJournalReader
         return [.. runs.OrderByDescending(r => r.StartedAt)];
     }
 
-    /// <summary>
-    /// Returns the journal of the EtcdHa command that holds a host's lock; null if the host is not locked or the lock has expired.
-    /// </summary>
+    /// <summary>The run that holds the lock; null if the host is not locked or the lock has expired.</summary>
     public static EtcdRunJournal? Holder(RemoteAnswer answer)
     {
         Dictionary<string, string> fields = Fields(answer.Values("lock"));
@@ -45,10 +40,7 @@ internal static class RunJournalReader
             : Run(answer.Host, fields, [], EtcdRunState.Running) with { LastHeartbeat = beat, ExpiresAt = expires, IsStepRunning = isBusy };
     }
 
-    /// <summary>
-    /// Returns the journal that an earlier, interrupted EtcdHa command left on a host; null if there is none. The journal is parsed from
-    /// the output of the script that acquired the host's lock.
-    /// </summary>
+    /// <summary>The journal of an interrupted run, from the output of the script that acquired the lock; null if there is none.</summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
     private static IEnumerable<EtcdRunJournal> Journals(RemoteAnswer answer, string name, EtcdRunJournal? holder)
@@ -122,7 +114,7 @@ internal static class RunJournalReader
             Steps = steps,
         };
 
-    // Parses lines of the form "name|value" into a dictionary. If a name appears more than once, its last value is used.
+    // Parses "name|value" lines. The last value of a name wins.
     private static Dictionary<string, string> Fields(IEnumerable<string> lines)
     {
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -143,8 +135,7 @@ internal static class RunJournalReader
     private static DateTimeOffset Time(long seconds)
         => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
-    // Parses a number of seconds; returns 0 if the text is not a number. Huge values are reduced to a quarter of long.MaxValue, so that
-    // callers can add parsed values without an overflow.
+    // Returns 0 if the text is not a number. The upper limit lets callers add the values without an overflow.
     private static long Seconds(string digits)
         => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             ? Math.Min(seconds, long.MaxValue / 4)

@@ -3,16 +3,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>
-/// Builds the errors and warnings that tell the user about a host that another EtcdHa command has locked, or about an earlier command that
-/// was interrupted.
-/// </summary>
+/// <summary>The errors and warnings about a locked host or an interrupted command.</summary>
 internal static class RunText
 {
-    /// <summary>
-    /// Checks whether a remote script refused to start because it could not get the host's lock. If so, returns the error to report.
-    /// Returns null if the lock was not a problem.
-    /// </summary>
+    /// <summary>The error for a script that did not start because of the lock; null if the lock was not the problem.</summary>
     public static EtcdHaException? Refusal(RemoteOutput output)
     {
         string host = output.Host;
@@ -54,10 +48,6 @@ internal static class RunText
             + "The current command removes the earlier command's temporary files and continues the work.";
     }
 
-    /// <summary>
-    /// Returns a text for messages that identifies one execution of a cmdlet. The text contains the user, the process ID, the command and
-    /// the start time.
-    /// </summary>
     public static string Describe(EtcdRunJournal run)
         => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 

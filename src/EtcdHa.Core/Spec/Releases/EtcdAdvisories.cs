@@ -30,18 +30,17 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack.
+    // These versions have no time limit for TLS handshakes, which allows a denial of service.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
     /// <summary>The oldest patch release without known problems for each etcd minor version, sorted from newest to oldest.</summary>
     public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
 
-    /// <summary>Returns the advisories for the topology's etcd version; none if the etcd image tag contains no version.</summary>
+    /// <summary>Empty if the etcd image tag contains no version.</summary>
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
 
-    /// <summary>Returns the advisories for an etcd version.</summary>
     public static IEnumerable<string> Of(Version etcd) =>
     [
         .. All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}"),

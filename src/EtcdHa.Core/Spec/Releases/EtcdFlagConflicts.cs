@@ -1,17 +1,16 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Finds etcd flags that are set twice: under their old <c>experimental-</c> name and under their new name. etcd 3.6 accepts either name,
-/// but exits if it gets both. Such a conflict can arise when the user's extra arguments still use the old name, because kubeadm adds the
-/// new name by default. See experimentalFlagMigrationMap and SetFeatureGatesFromExperimentalFlags in server/embed/config.go of etcd v3.6.8.
+/// Finds flags that are set under both their old <c>experimental-</c> name and their new name, which makes etcd 3.6 exit. This happens if
+/// an extra argument has the old name, and kubeadm adds the new one. See experimentalFlagMigrationMap and
+/// SetFeatureGatesFromExperimentalFlags in server/embed/config.go of etcd v3.6.8.
 /// </summary>
 internal static class EtcdFlagConflicts
 {
     public const string OldPrefix = "experimental-";
 
     /// <summary>
-    /// Maps each experimental etcd flag that became a feature gate to the name of that gate (server/features/etcd_features.go).
-    /// Experimental flags that are not listed here were only renamed: they lost the prefix <c>experimental-</c>.
+    /// The feature gate that replaced each experimental flag (server/features/etcd_features.go). The other flags only lost their prefix.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Features { get; } = new Dictionary<string, string>(StringComparer.Ordinal)
     {
@@ -23,10 +22,7 @@ internal static class EtcdFlagConflicts
         ["experimental-enable-lease-checkpoint-persist"] = "LeaseCheckpointPersist",
     };
 
-    /// <summary>
-    /// Returns the first etcd flag that is set under both its old <c>experimental-</c> name and its new name; null if there is no such
-    /// flag.
-    /// </summary>
+    /// <summary>Returns the first conflict, or null if there is none.</summary>
     public static (string Old, string New)? Find(IReadOnlyCollection<EtcdNameValue> arguments)
     {
         foreach (string old in arguments.Select(a => a.Name).Where(n => n.StartsWith(OldPrefix, StringComparison.Ordinal)))

@@ -1,17 +1,12 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Converts a topology's extra etcd arguments to the flag names that the topology's etcd version expects. etcd 3.6 replaced each
-/// <c>experimental-</c> flag with a feature gate, or with a flag without that prefix. etcd 3.7 no longer accepts the old names. This class
-/// renames an argument if the etcd version rejects the old name. It also renames an argument if the etcd manifest would contain both the
-/// old name and the new name. All other arguments keep their names.
+/// Renames extra arguments for an etcd version. etcd 3.6 replaced each <c>experimental-</c> flag with a feature gate or a flag without the
+/// prefix, and 3.7 rejects the old names. An argument is renamed only if etcd rejects its name, or the manifest would have both names.
 /// </summary>
 internal static class EtcdFlagNaming
 {
-    /// <summary>
-    /// Returns the topology with its extra etcd arguments renamed to the flag names that the topology's etcd version expects. An argument
-    /// is left unchanged if that etcd version has no equivalent flag.
-    /// </summary>
+    /// <summary>An argument is left unchanged if the topology's etcd version has no equivalent flag.</summary>
     public static EtcdTopology Rename(EtcdTopology topology)
     {
         if (EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is not { } etcd)
@@ -19,9 +14,8 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // A member inherits etcd arguments from the topology, and the topology inherits kubeadm's default arguments. Pass these inherited
-        // arguments to the Rename method, because it may convert an experimental flag into a new --feature-gates argument. That new
-        // argument overrides any inherited --feature-gates argument, so the method must copy the inherited feature gates into it.
+        // A member inherits the topology's arguments, which inherit kubeadm's defaults. A new --feature-gates argument overrides an
+        // inherited one, so Rename needs the inherited gates to copy them.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

@@ -10,7 +10,7 @@ internal static class EtcdFlags
 {
     public const string FeatureGates = "feature-gates";
 
-    /// <summary>The name of the etcd flag that sets the URLs on which etcd serves metrics and answers the kubelet's probes.</summary>
+    /// <summary>The URLs on which etcd serves metrics and answers the kubelet's probes.</summary>
     public const string ListenMetricsUrls = "listen-metrics-urls";
 
     /// <summary>The oldest etcd version whose command line flags EtcdHa knows.</summary>
@@ -52,8 +52,7 @@ internal static class EtcdFlags
             snapshot-catchup-entries warning-apply-duration warning-unary-request-duration watch-progress-notify-interval
             """),
 
-        // Flags that etcd has removed. The arguments of each Rows call are: the oldest etcd version known to support the flags, the etcd
-        // version that removed them, and the flag names.
+        // Flags that etcd has removed. The first version is the oldest known to support them, and the second removed them.
         .. Rows("3.2.0", "3.4.0", "ca-file peer-ca-file"),
         .. Rows("3.2.0", "3.5.0", "debug log-output log-package-levels"),
         .. Rows("3.2.0", "3.6.0", """

@@ -63,9 +63,8 @@ internal static partial class EtcdImage
     internal static Version? VersionIn(string image) => VersionOf(image.Split('@')[0].Split(':')[^1]);
 
     /// <summary>
-    /// Checks whether kubeadm's manifest uses the new flag names of etcd 3.6 instead of the old <c>experimental-</c> names. kubeadm 1.34
-    /// and 1.35 decide by comparing the etcd image tag with 3.6.0 as a semantic version (phases/etcd/local.go getEtcdCommand). The tag
-    /// <c>3.6.0-0</c> counts as a pre-release of 3.6.0, so it still gets the old names.
+    /// Checks whether kubeadm uses the flag names of etcd 3.6. kubeadm 1.34 and 1.35 compare the image tag with 3.6.0 as a semantic version
+    /// (phases/etcd/local.go getEtcdCommand), so the pre-release tag <c>3.6.0-0</c> still gets the old names.
     /// </summary>
     internal static bool UsesCurrentFlagNames(KubernetesRelease release, string tag) => release.FlagNames switch
     {

@@ -1,16 +1,12 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// The parts of kubeadm's etcd manifest that differ between Kubernetes versions, not including the image and the addresses. The default
-/// property values describe the manifest of Kubernetes 1.13. <see cref="EtcdManifestShapes"/> lists the changes in later Kubernetes
-/// versions.
+/// The parts of kubeadm's manifest that differ between Kubernetes versions, apart from the image. The defaults describe Kubernetes 1.13,
+/// and <see cref="EtcdManifestShapes"/> lists the later changes.
 /// </summary>
 internal sealed record EtcdManifestShape
 {
-    /// <summary>
-    /// kubeadm's default port for etcd's metrics (constants.EtcdMetricsPort). To use a different port, etcd needs --listen-metrics-urls as
-    /// an extra argument.
-    /// </summary>
+    /// <summary>kubeadm's constants.EtcdMetricsPort. Another port needs --listen-metrics-urls as an extra argument.</summary>
     public const int KubeadmMetricsPort = 2381;
 
     public EtcdManifestAnnotation Annotation { get; init; } = EtcdManifestAnnotation.CriticalPod;
@@ -25,22 +21,17 @@ internal sealed record EtcdManifestShape
 
     public string LivenessPath { get; init; } = "/health";
 
-    /// <summary>The path of the readiness probe, or null if there is no readiness probe.</summary>
+    /// <summary>Null if there is no readiness probe.</summary>
     public string? ReadinessPath { get; init; }
 
-    /// <summary>
-    /// The URL path of the etcd pod's startup probe, or null if the pod has no startup probe. Without a startup probe, the liveness probe
-    /// gets a longer initial delay and uses the Kubernetes default for periodSeconds.
-    /// </summary>
+    /// <summary>Null if there is no startup probe. The liveness probe then has a longer initial delay and the default period.</summary>
     public string? StartupPath { get; init; }
 
     public bool RequestsResources { get; init; }
     public bool RequestsEphemeralStorage { get; init; }
     public string PriorityClass { get; init; } = "system-cluster-critical";
 
-    /// <summary>
-    /// Whether the etcd manifest sets a numeric pod priority in addition to the priority class, so that the kubelet stops etcd last.
-    /// </summary>
+    /// <summary>Whether the pod has a numeric priority beside its priority class, so that the kubelet stops etcd last.</summary>
     public bool WritesPriority { get; init; }
 
     public bool SetsSeccompProfile { get; init; }
@@ -54,15 +45,11 @@ internal sealed record EtcdManifestShape
     public bool SortsExtraArgs { get; init; } = true;
 
     /// <summary>
-    /// Whether the etcd pod's probes refer to their port by the name <c>probe-port</c> instead of by number. The kubeadm releases that use
-    /// this name also omit <c>creationTimestamp</c> from the manifest.
+    /// Whether the probes refer to their port as <c>probe-port</c>. The same kubeadm releases omit <c>creationTimestamp</c>.
     /// </summary>
     public bool NamesProbePort { get; init; }
 
-    /// <summary>
-    /// Returns the default etcd flags of kubeadm whose names changed in etcd 3.6, with their values. If
-    /// <paramref name="usesCurrentFlagNames"/> is true, the flags have the names of etcd 3.6. If it is false, they have the older names.
-    /// </summary>
+    /// <summary>Returns kubeadm's default flags whose names changed in etcd 3.6, under the old or the current names.</summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {
         if (ChecksCorruption)
@@ -82,7 +69,6 @@ internal sealed record EtcdManifestShape
 /// <summary>The annotation that kubeadm sets on the etcd pod.</summary>
 internal enum EtcdManifestAnnotation
 {
-    /// <summary>The etcd pod has no annotation.</summary>
     None,
 
     /// <summary>The pod has the annotation <c>scheduler.alpha.kubernetes.io/critical-pod</c> with an empty value.</summary>

@@ -24,8 +24,7 @@ internal static class EtcdUpgrade
     /// <summary>The first etcd version whose etcdutl can check the data for keys written through the etcd v2 API.</summary>
     public static readonly Version FirstWithV2StoreCheck = new(3, 5, 18);
 
-    // Maps an etcd minor version (6 means 3.6) to the oldest etcd release from which an upgrade to that minor version is supported. Source:
-    // etcd.io/docs, upgrade_3_6 and upgrade_3_7.
+    // The oldest release that can be upgraded to each minor version (6 means 3.6). Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
     private static readonly ImmutableDictionary<int, Version> Before = ImmutableDictionary.CreateRange(
     [
         KeyValuePair.Create(6, new Version(3, 5, 32)),
@@ -33,12 +32,11 @@ internal static class EtcdUpgrade
     ]);
 
     /// <summary>
-    /// Returns the shortest upgrade path: the etcd versions that all members must run in turn, ending with the desired version. For each
-    /// intermediate minor version of etcd, the path uses the newest patch release that kubeadm installs. If etcd requires an even newer
-    /// patch release for the next upgrade, the path uses that release instead.
+    /// Returns the shortest upgrade path, ending with the desired version. An intermediate version is the newest patch release that kubeadm
+    /// installs, unless etcd requires a newer one for the next upgrade.
     /// </summary>
     /// <param name="oldest">The oldest etcd version that a member runs.</param>
-    /// <param name="desired">The desired etcd version. Its minor version must not be older than that of <paramref name="oldest"/>.</param>
+    /// <param name="desired">Its minor version must not be older than that of <paramref name="oldest"/>.</param>
     public static IReadOnlyList<Version> Path(Version oldest, Version desired)
     {
         List<Version> path = [];
@@ -57,12 +55,10 @@ internal static class EtcdUpgrade
     }
 
     /// <summary>
-    /// Returns the etcd versions that a downgrade passes through, one minor version at a time, ending with the desired version. The
-    /// intermediate versions are the same ones that an upgrade would pass through, in reverse order. The members can therefore be upgraded
-    /// again from any intermediate version.
+    /// Returns the downgrade path, ending with the desired version. It is the upgrade path in reverse, so the members can be upgraded again
+    /// from any intermediate version.
     /// </summary>
     /// <param name="newest">The newest etcd version that a member runs.</param>
-    /// <param name="desired">The desired etcd version.</param>
     public static IReadOnlyList<Version> Rollback(Version newest, Version desired)
         => [.. Path(desired, newest).SkipLast(1).Reverse(), desired];
 }

@@ -5,10 +5,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal static class ExternalEtcdMinimum
 {
-    /// <summary>
-    /// Returns a warning if kubeadm on the control plane would reject the topology's etcd version as too old. Returns null if kubeadm
-    /// accepts the etcd version, or if the etcd image tag contains no version.
-    /// </summary>
+    /// <summary>Returns null if kubeadm accepts the topology's etcd version, or if the image tag contains no version.</summary>
     /// <param name="kubernetesVersion">The Kubernetes version of the control plane.</param>
     /// <exception cref="EtcdTopologyException">A Kubernetes version is invalid or unknown.</exception>
     public static string? Warning(EtcdTopology topology, string kubernetesVersion)
@@ -20,8 +17,7 @@ internal static class ExternalEtcdMinimum
             return null;
         }
 
-        // Recommend the newest patch release of the etcd minor version that kubeadm requires. Do not recommend kubeadm's exact minimum
-        // version, because that release may have no container image and has more known defects.
+        // Do not recommend kubeadm's exact minimum, because that release may have no image and has more known defects.
         Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
         return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, but the topology has etcd {etcd}. kubeadm init "
             + $"will fail its preflight check ExternalEtcdVersion. To upgrade a running cluster, run Update-EtcdCluster -EtcdVersion "

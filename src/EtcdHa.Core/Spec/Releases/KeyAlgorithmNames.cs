@@ -17,7 +17,6 @@ internal static class KeyAlgorithmNames
 
     public static IReadOnlyList<string> All { get; } = [.. Names.Select(n => n.Name)];
 
-    /// <summary>Returns kubeadm's name for the algorithm, such as <c>RSA-2048</c> or <c>ECDSA-P384</c>.</summary>
     public static string KubeadmName(this EtcdKeyAlgorithm algorithm) => Names.Single(n => n.Algorithm == algorithm).Name;
 
     /// <summary>Returns the algorithm with this kubeadm name, or null if the name is unknown.</summary>

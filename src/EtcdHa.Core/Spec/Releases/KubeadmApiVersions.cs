@@ -17,16 +17,10 @@ internal static class KubeadmApiVersions
     /// <summary>The kubeadm configuration API versions that EtcdHa reads and writes, oldest first.</summary>
     public static IReadOnlyList<string> All { get; } = ["v1beta1", "v1beta2", "v1beta3", WithLists];
 
-    /// <summary>
-    /// Returns the kubeadm configuration API version that the topology specifies. If the topology specifies none, returns the newest API
-    /// version that kubeadm supports in the topology's Kubernetes version.
-    /// </summary>
+    /// <summary>Returns the topology's API version. The default is the newest that its Kubernetes version supports.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Of(EtcdTopology topology) => topology.KubeadmApiVersion ?? KubernetesReleases.Of(topology).ApiVersions[^1];
 
-    /// <summary>
-    /// Throws if the kubeadm of the given Kubernetes release does not support the given kubeadm configuration API version.
-    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubeadmApiVersionUnknown</c>, <c>KubeadmApiVersionTooOld</c>,
     /// <c>KubeadmApiVersionTooNew</c>.</exception>
     public static void RequireSupported(string api, KubernetesRelease release)
@@ -47,10 +41,7 @@ internal static class KubeadmApiVersions
         }
     }
 
-    /// <summary>
-    /// Returns the kubeadm API version to write to a topology file. Returns null if the topology uses the default kubeadm API version of
-    /// its Kubernetes version.
-    /// </summary>
+    /// <summary>Returns the API version to write to a topology file; null if it is the default for the Kubernetes version.</summary>
     internal static string? NonDefault(EtcdTopology topology)
     {
         KubernetesRelease? release = KubernetesVersion.TryParse(topology.KubernetesVersion, out KubernetesVersion version)
@@ -60,8 +51,7 @@ internal static class KubeadmApiVersions
     }
 
     /// <summary>
-    /// Checks that kubeadm supports the topology's kubeadm configuration API version, and that this API version has a field for every
-    /// setting in the topology. The topology must already be normalized.
+    /// Checks that kubeadm supports the topology's API version, and that it can express every setting. The topology must be normalized.
     /// </summary>
     internal static void Check(EtcdTopology topology, KubernetesRelease release)
     {

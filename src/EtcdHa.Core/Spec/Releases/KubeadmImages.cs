@@ -8,22 +8,13 @@ internal static class KubeadmImages
     /// <summary>kubeadm's default image repository before registry.k8s.io; kubernetes/kubernetes#109938.</summary>
     public const string OldRepository = "k8s.gcr.io";
 
-    /// <summary>
-    /// The first Kubernetes minor version in which kubeadm names the CoreDNS image <c>coredns/coredns</c> instead of <c>coredns</c>. With a
-    /// custom image repository, kubeadm still uses the name <c>coredns</c>.
-    /// </summary>
+    /// <summary>From this minor version on, the CoreDNS image is <c>coredns/coredns</c>, except in a custom image repository.</summary>
     private const int CoreDnsInFolderFrom = 21;
 
-    /// <summary>
-    /// The first Kubernetes minor version in which <c>kubeadm config images list</c> prints the etcd image last. Earlier versions print the
-    /// CoreDNS image last.
-    /// </summary>
+    /// <summary>From this minor version on, kubeadm lists the etcd image last, instead of CoreDNS.</summary>
     private const int EtcdLastFrom = 29;
 
-    /// <summary>
-    /// Returns the container images that <c>kubeadm config images list</c> prints, in the same order. The etcd image is the one that the
-    /// topology specifies.
-    /// </summary>
+    /// <summary>Returns the images in kubeadm's order, with the topology's etcd image.</summary>
     /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
     /// <param name="kubeadm">The version of the kubeadm program, or null to use the topology's Kubernetes version.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes or kubeadm version is invalid or unknown.</exception>
@@ -57,7 +48,6 @@ internal static class KubeadmImages
 
     public static bool IsEtcd(EtcdImageReference image) => image.Repository.EndsWith("/etcd", StringComparison.Ordinal);
 
-    /// <summary>Returns the repository and tag of the topology's etcd image.</summary>
     /// <param name="imageRepository">The image repository to use if the topology sets none, or null for kubeadm's default.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static EtcdImageReference Etcd(EtcdTopology topology, string? imageRepository = null)

@@ -5,12 +5,12 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// A released Kubernetes version, with its major, minor and patch number. Incomplete versions such as <c>v1.36</c> or <c>stable-1</c> are
-/// not allowed. kubeadm would look those up online (kubeadm: util/version.go), so the version that they refer to could change over time.
+/// A released Kubernetes version. <c>v1.36</c> and <c>stable-1</c> are not allowed, because kubeadm looks them up online (util/version.go),
+/// so their meaning changes over time.
 /// </summary>
 internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
 {
-    /// <summary>Parses a Kubernetes version with or without a leading "v", such as <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
+    /// <summary>Accepts <c>1.36.3</c> and <c>v1.36.3</c>.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>: the text does not have three numbers, or is a
     /// pre-release.</exception>
     public static KubernetesVersion Parse(string text) =>
@@ -18,7 +18,6 @@ internal readonly partial record struct KubernetesVersion(int Major, int Minor, 
             ? version
             : throw new EtcdTopologyException(EtcdError.KubernetesVersionInvalid, text);
 
-    /// <summary>Tries to parse a Kubernetes version with or without a leading "v", such as <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out KubernetesVersion version)
     {
         Match match = Form().Match(text ?? "");

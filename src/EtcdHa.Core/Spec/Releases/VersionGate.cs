@@ -3,37 +3,29 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Checks that a topology's etcd image can run with the manifest that kubeadm writes for the topology's Kubernetes version. An incompatible
-/// etcd would exit because of an unknown flag, or the kubelet would kill it because its probes fail. kubeadm does not warn about either
-/// problem. The compatibility data is in <see cref="KubernetesReleases"/>, <see cref="EtcdFlags"/>, <see cref="Probes"/> and
-/// <see cref="EtcdAdvisories"/>.
+/// Checks that a topology's etcd image can run with kubeadm's manifest for its Kubernetes version. An incompatible etcd exits because of an
+/// unknown flag, or is killed because its probes fail. kubeadm warns about neither. The data is in <see cref="KubernetesReleases"/>,
+/// <see cref="EtcdFlags"/> and <see cref="Probes"/>.
 /// </summary>
 internal static class VersionGate
 {
     /// <summary>The etcd versions that accept both the old and the new name of each flag that etcd 3.6 renamed.</summary>
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
-    /// <summary>
-    /// The features that the etcd image must provide for the pod's health probes to work, such as a /readyz endpoint. Each entry specifies
-    /// which manifests need the feature, and which etcd versions have it.
-    /// </summary>
+    /// <summary>What the probes need from the image, and the etcd versions that have it.</summary>
     private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
-        // etcd added the /livez and /readyz endpoints in versions 3.4.29 and 3.5.11. Sources: etcd's CHANGELOG-3.4 (pull request #17128)
-        // and CHANGELOG-3.5 (pull request #17039), and kubernetes/kubernetes#124465.
+        // Sources: etcd's CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039), and kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz"),
 
-        // Old kubeadm versions (before kubernetes/kubernetes#81385) write a liveness probe that runs a shell command; see EtcdProbe in
-        // kubeadm's util/staticpod. That probe fails with etcd 3.6, because the etcd 3.6 images that Kubernetes publishes contain no shell.
+        // Before kubernetes/kubernetes#81385, the liveness probe was a shell command (EtcdProbe in kubeadm's util/staticpod). The etcd 3.6
+        // images that Kubernetes publishes have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's liveness probe runs a shell command, so the etcd image must contain a shell"),
     ];
 
-    /// <summary>
-    /// Checks that the topology's etcd image supports the flags and probes in the static pod manifest. The caller must normalize the
-    /// topology before calling this method.
-    /// </summary>
+    /// <summary>The topology must be normalized.</summary>
     /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>: the image cannot run with the manifest.
     /// <c>ExtraArgUnsupported</c>: an extra argument sets a flag that this etcd version does not have. <c>ExtraArgAliasConflict</c>: the
     /// manifest would contain two names for the same flag.</exception>
@@ -54,8 +46,7 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // If a member has a non-default metrics port, its manifest gets the --listen-metrics-urls flag. In that case, check that the etcd
-        // version supports this flag, in addition to the user's extra arguments.
+        // A non-default metrics port adds --listen-metrics-urls to the manifest, so etcd must support that flag too.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -80,8 +71,6 @@ internal static class VersionGate
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
-    // Returns the user's extra etcd arguments together with kubeadm's default etcd arguments. A default argument is omitted if the user has
-    // set an argument of the same name.
     private static List<EtcdNameValue> Effective(EtcdTopology topology) =>
         [.. topology.ExtraArgs, .. DefaultArguments(topology).Where(d => topology.ExtraArgs.All(e => e.Name != d.Name))];
 
@@ -118,15 +107,10 @@ internal static class VersionGate
         }
     }
 
-    /// <summary>
-    /// Returns a text that suggests two compatible combinations of Kubernetes version and etcd image. The first keeps the topology's
-    /// Kubernetes version and uses kubeadm's default etcd image. The second keeps the topology's etcd image and uses the closest Kubernetes
-    /// version that works with it.
-    /// </summary>
+    /// <summary>Suggests two compatible combinations: one keeps the Kubernetes version, and the other keeps the etcd image.</summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // EtcdHa knows kubeadm's default etcd image only for the Kubernetes minor versions in KubernetesReleases.All. For any other
-        // Kubernetes version, tell the user how to look up the image tag.
+        // kubeadm's default image is known only for the versions in KubernetesReleases.All.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the etcd image tag that 'kubeadm config images list' prints";

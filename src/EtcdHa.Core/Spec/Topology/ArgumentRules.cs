@@ -9,10 +9,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static partial class ArgumentRules
 {
-    /// <summary>
-    /// The etcd flags that users may not set as extra arguments. Each flag maps to a message that explains why, or that names the topology
-    /// setting to use instead.
-    /// </summary>
+    /// <summary>The flags that an extra argument may not set, each with the reason or the setting to use instead.</summary>
     private static readonly Dictionary<string, string> Owned = new(StringComparer.Ordinal)
     {
         ["name"] = "Set the member's Name.",
@@ -29,7 +26,7 @@ internal static partial class ArgumentRules
         ["force-new-cluster"] = "With this flag, each member would form its own single-member cluster whenever it starts.",
     };
 
-    /// <summary>Checks whether an etcd flag is reserved by EtcdHa. Users cannot override a reserved flag with an extra argument.</summary>
+    /// <summary>Checks whether EtcdHa reserves a flag, so that an extra argument cannot override it.</summary>
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
     /// <summary>
@@ -42,10 +39,7 @@ internal static partial class ArgumentRules
     public static bool CanOmit(string flag)
         => FlagName().IsMatch(flag) && !IsLocation(flag) && (!IsOwned(flag) || flag.EndsWith("-cert-auth", StringComparison.Ordinal));
 
-    /// <summary>
-    /// Validates the extra etcd arguments and environment variables that the topology sets for all members. If a member also has its own
-    /// arguments or variables, they are validated together with the topology's.
-    /// </summary>
+    /// <summary>Validates the topology's arguments and variables. A member's own are validated together with the topology's.</summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         ILookup<bool, EtcdMember> members = topology.Members.ToLookup(
@@ -71,10 +65,7 @@ internal static partial class ArgumentRules
         warnings.AddRange(ArgumentValues.TimerMismatchWarnings(topology));
     }
 
-    /// <summary>
-    /// Validates one member's own extra etcd arguments and environment variables. This overload has no access to the topology, so it skips
-    /// the checks that depend on topology settings.
-    /// </summary>
+    /// <summary>Validates a member's own arguments and variables, without the checks that need a topology.</summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
@@ -105,8 +96,7 @@ internal static partial class ArgumentRules
             CheckPath(argument, topology);
         }
 
-        // Convert each ETCD_* environment variable to the equivalent etcd flag, so that the variable is validated by the same rules as the
-        // flag.
+        // Validate each ETCD_* variable by the rules of its flag.
         EtcdTopology flags = topology with
         {
             ExtraArgs =
@@ -137,8 +127,7 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Checks whether an extra etcd argument sets a flag to the same value that kubeadm would write to the manifest by default. Such a
-    // redundant argument is allowed, because hand-written kubeadm configurations often contain one.
+    // An argument that repeats kubeadm's default is allowed, because hand-written kubeadm configurations often have one.
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
@@ -186,8 +175,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Rejects an ETCD_* environment variable if the matching flag is also set, such as ETCD_DATA_DIR with --data-dir. etcd would exit with
-    // "conflicting environment variable is shadowed by corresponding command-line flag" (etcd client pkg/flags).
+    // If both ETCD_DATA_DIR and --data-dir are set, for example, etcd exits with "conflicting environment variable is shadowed by
+    // corresponding command-line flag" (etcd client pkg/flags).
     private static void RefuseShadowed(EtcdTopology topology)
     {
         HashSet<string> flags = [.. topology.ExtraArgs.Select(a => a.Name), .. Owned.Keys, .. ReplaceableFlags(topology)];
@@ -221,22 +210,19 @@ internal static partial class ArgumentRules
         }
     }
 
-    /// <summary>
-    /// Returns the etcd flags that kubeadm sets in the manifest and that the user is allowed to override with an extra argument.
-    /// </summary>
+    /// <summary>Returns kubeadm's default flags that an extra argument may override.</summary>
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
-    // Checks whether a value has a character that cannot be passed to etcd. Process arguments cannot contain NUL, and UTF-8 cannot encode
-    // an unpaired surrogate. In addition, kubeadm's YAML library cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest. The library
-    // turns U+0085 into a space, and rejects the other characters with the error "control characters are not allowed".
+    // Process arguments cannot contain NUL, and UTF-8 cannot encode an unpaired surrogate. kubeadm's YAML library turns U+0085 into a
+    // space, and rejects the rest of U+007F to U+009F, U+FFFE and U+FFFF with "control characters are not allowed".
     private static bool HasBadCharacter(string? value) =>
         value is null || value.EnumerateRunes().Any(r => r.Value is 0 or (>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF));
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex FlagName();
 
-    // Matches the paths that Kubernetes accepts in the fieldRef of an environment variable (pkg/apis/core/validation). These are the pod
-    // fields listed in validEnvDownwardAPIFieldPathExpressions, and references to one label or annotation, such as metadata.labels['app'].
+    // The paths that Kubernetes accepts in a fieldRef: validEnvDownwardAPIFieldPathExpressions in pkg/apis/core/validation, and one label
+    // or annotation, such as metadata.labels['app'].
     [GeneratedRegex(
         @"\A(metadata\.(name|namespace|uid|(labels|annotations)\['[^'\r\n]+'\])|spec\.(nodeName|serviceAccountName)"
             + @"|status\.(hostIP|hostIPs|podIP|podIPs))\z",

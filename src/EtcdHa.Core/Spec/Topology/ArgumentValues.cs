@@ -3,18 +3,15 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>
-/// Checks the values of the extra etcd arguments in a topology. Warns about values that kubeadm accepts, but that etcd rejects or
-/// interprets unexpectedly.
-/// </summary>
+/// <summary>Warns about values of extra arguments that kubeadm accepts, but that etcd rejects or interprets unexpectedly.</summary>
 internal static class ArgumentValues
 {
     private const string Heartbeat = "heartbeat-interval";
     private const string Election = "election-timeout";
 
     /// <summary>
-    /// Maps each integer flag of etcd to the smallest positive value that EtcdHa accepts without a warning. The minimum does not apply to
-    /// zero or negative values: 0 selects etcd's default, and a negative quota-backend-bytes disables the quota.
+    /// The smallest positive value of each integer flag that causes no warning. Zero selects etcd's default, and a negative
+    /// quota-backend-bytes disables the quota.
     /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {
@@ -28,9 +25,6 @@ internal static class ArgumentValues
         ["max-txn-ops"] = 1,
     };
 
-    /// <summary>
-    /// Returns a warning for each extra etcd argument of the topology whose value etcd would reject or interpret unexpectedly.
-    /// </summary>
     public static IEnumerable<string> Check(EtcdTopology topology) =>
     [
         .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
@@ -42,22 +36,18 @@ internal static class ArgumentValues
         .. TlsVersion(topology),
     ];
 
-    /// <summary>
-    /// Warns if the heartbeat interval or election timeout differs between members. etcd's tuning guide requires equal values.
-    /// </summary>
+    /// <summary>etcd's tuning guide requires the same heartbeat interval and election timeout on all members.</summary>
     public static IEnumerable<string> TimerMismatchWarnings(EtcdTopology topology)
         => from timer in new[] { Heartbeat, Election }
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
            select $"The etcd argument {timer} is not the same on all members. Different values can disrupt leader elections.";
 
-    // Checks whether an integer etcd flag has a value that is not a number or is too small. etcd exits if the value is not a number. A
-    // small value can make etcd unusable: for example, with a quota-backend-bytes of a few bytes, etcd rejects every write.
+    // etcd exits if the value is not a number. A small value can make it unusable: with a quota of a few bytes, it rejects every write.
     private static bool IsInvalidNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
 
-    // Warns if etcd would refuse to start because of its election-timeout flag. The value must be at least 5 times heartbeat-interval, and
-    // at most 50000 ms. If the topology does not set one of these two flags, the check uses etcd's default for that flag.
+    // etcd refuses to start if the election timeout is out of range. 100 ms and 1000 ms are its defaults.
     private static IEnumerable<string> Elections(EtcdTopology topology)
     {
         (long heartbeat, long election) = (Milliseconds(topology, Heartbeat) ?? 100, Milliseconds(topology, Election) ?? 1000);
@@ -84,9 +74,8 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // Returns a warning for each etcd flag that the topology's extra arguments set more than once. etcd uses only the value that comes last
-    // in the manifest. That may not be the last value in the topology, because some kubeadm versions sort the values. A repeated
-    // feature-gates flag causes no warning, because etcd merges its values (see pkg/featuregate in etcd).
+    // etcd uses the value that comes last in the manifest. Some kubeadm versions sort the values, so it may not be the topology's last.
+    // feature-gates is exempt, because etcd merges its values (pkg/featuregate).
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;

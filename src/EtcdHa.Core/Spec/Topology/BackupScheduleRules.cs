@@ -21,7 +21,7 @@ internal static partial class BackupScheduleRules
     public static EtcdBackupScheduleSettings? Safest(IEnumerable<EtcdBackupScheduleSettings?> schedules)
         => schedules.MaxBy(s => (s?.Copy?.EncryptionCertificate is not null, s?.Copy is not null, s?.KeepLast));
 
-    /// <summary>Validates a backup schedule. A null schedule is valid.</summary>
+    /// <summary>A null schedule is valid.</summary>
     /// <exception cref="EtcdTopologyException"><c>BackupScheduleInvalid</c>, <c>BackupSettingInvalid</c>,
     /// <c>BackupCommandContainsSecret</c>, <c>RecipientCertificateInvalid</c>.</exception>
     public static void Check(EtcdBackupScheduleSettings? schedule)

@@ -8,20 +8,18 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? MemberId);
 
 /// <summary>
-/// Explains why a running cluster's ID differs from the cluster ID that the topology expects. A cluster keeps its ID when members are added
-/// or removed, so the cluster ID is a reliable value to compare. Member IDs are not, because the ID of a member that joined an existing
-/// cluster cannot be computed from the topology.
+/// Explains why a running cluster's ID differs from the one that the topology expects. A cluster keeps its ID when members are added or
+/// removed. Member IDs are not reliable, because the ID of a member that joined later cannot be computed.
 /// </summary>
 internal static class BootstrapIds
 {
-    // IsBootstrappedBy computes a cluster ID for every subset of the topology's members, and n members have 2^n subsets. It therefore skips
-    // that search if the topology has more members than this limit. etcd recommends at most 7 members.
+    // Limits the search in IsBootstrappedBy, which tries all 2^n subsets of the members. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
-    /// <summary>Explains, for each member, why the cluster ID that the member reports is not the ID that the topology expects.</summary>
-    /// <param name="topology">The topology. No IDs are compared if its initial-cluster-token has not been generated yet.</param>
-    /// <returns>One explanation per member, in the order of the input. An explanation is empty if the cluster ID matches or cannot be
-    /// checked.</returns>
+    /// <summary>
+    /// Returns one explanation per answer, in order. It is empty if the cluster ID matches or cannot be checked, as when the topology's
+    /// token has not been generated yet.
+    /// </summary>
     public static IReadOnlyList<string> Explain(EtcdTopology topology, IReadOnlyList<RunningIds> answers)
     {
         string[] running = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct(StringComparer.Ordinal)];
@@ -40,9 +38,8 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Checks whether a cluster ID identifies the cluster that the topology describes. If the topology records a cluster ID, the two IDs
-    /// must be equal. If the topology records none, the method computes the possible IDs as etcd would: from the topology's
-    /// initial-cluster-token and each subset of its members.
+    /// Checks whether a cluster ID belongs to the topology. If the topology records none, the possible IDs are computed from its token and
+    /// each subset of its members.
     /// </summary>
     public static bool IsBootstrappedBy(EtcdTopology topology, ulong clusterId)
     {
@@ -56,22 +53,18 @@ internal static class BootstrapIds
             .Any(chosen => EtcdIds.ClusterId(ids.Where((_, i) => (chosen & (1 << i)) != 0)) == clusterId));
     }
 
-    /// <summary>
-    /// Adds a warning to the health check result of each member that reports a different cluster ID than the topology expects.
-    /// <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> builds the warning.
-    /// </summary>
+    /// <summary>Adds the explanation as a warning to each health result.</summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
-    // Builds the warning for the case that all members report the same cluster ID, and the topology expects a different ID. There are two
-    // possible causes: the topology has changed since the cluster was bootstrapped, or every host has data from an older cluster.
+    // All members report the same unexpected ID. Either the topology changed after the bootstrap, or every host has an older cluster's
+    // data.
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // etcd computes member IDs from the initial-cluster-token. If the topology's token is unique and a member reports the member ID
-        // that results from it, this is the topology's cluster, so no warning is needed. The cluster ID is unexpected only because some of
-        // the original members have since been removed from the topology.
+        // If the token is unique and a member has the ID that results from it, this is the topology's cluster. The cluster ID differs only
+        // because some of the original members were removed.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
@@ -88,8 +81,7 @@ internal static class BootstrapIds
         + $"\"cluster ID mismatch\". The member's data directory {topology.DataDirectory} is left over from another cluster. Unless you "
         + "need that data, stop the member, move the directory aside and start the member again.";
 
-    // Builds the warning for the case that the members report different cluster IDs, and the topology expects none of these IDs. EtcdHa
-    // cannot determine which cluster has the correct data, so the warning asks the operator to find out.
+    // The members report different IDs, and none is expected. Only the operator can decide which cluster has the correct data.
     private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);

@@ -1,9 +1,8 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds the SAN lists <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c> for a member's kubeadm configuration. Each list starts
-/// with the member's address, as in the kubeadm HA etcd guide. The member's DNS name, the member's extra SANs and the topology's extra SANs
-/// follow. Duplicates are removed. The lists do not need the node name, localhost, 127.0.0.1 or ::1, because kubeadm adds those SANs.
+/// Builds <c>serverCertSANs</c> and <c>peerCertSANs</c> for a member's kubeadm configuration. Each list starts with the member's address,
+/// as in the kubeadm guide. kubeadm itself adds the node name, localhost, 127.0.0.1 and ::1.
 /// </summary>
 internal static class CertificateSans
 {

@@ -8,17 +8,17 @@ internal static partial class CommandText
     /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
     public const string StagingName = "etcd-staging";
 
-    /// <summary>Returns a command line that runs a cmdlet on a cluster, and that the operator can paste into PowerShell.</summary>
-    /// <param name="topology">The cluster. If the topology was not read from a file, the command takes it from <c>$topology</c>.</param>
+    /// <summary>
+    /// Returns a command line that runs a cmdlet on a cluster. A topology without a file is referred to as <c>$topology</c>.
+    /// </summary>
     /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
     /// <param name="arguments">The remaining arguments, already quoted.</param>
     public static string For(EtcdTopology topology, string cmdlet, string arguments = "")
         => (topology.Path is { } path ? $"{cmdlet} {Quote(path)} {arguments}" : $"$topology | {cmdlet} {arguments}").TrimEnd();
 
     /// <summary>
-    /// Returns an <c>Import-EtcdCluster -Refresh</c> command line that the user can paste into PowerShell to update a stale topology.
+    /// Returns the command line that updates a stale topology. A topology without a file is referred to as <c>$topology</c>.
     /// </summary>
-    /// <param name="topology">The stale topology. If it was not read from a file, the command refers to it as <c>$topology</c>.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
     public static string Refresh(EtcdTopology topology, string stagingPath)
         => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "

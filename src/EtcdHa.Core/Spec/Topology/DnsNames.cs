@@ -7,7 +7,6 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static partial class DnsNames
 {
-    /// <summary>The maximum name length that Kubernetes accepts, in characters.</summary>
     public const int MaxLength = 253;
 
     /// <summary>
@@ -15,13 +14,11 @@ internal static partial class DnsNames
     /// </summary>
     public static bool IsSubdomain(string name) => name.Length is > 0 and <= MaxLength && Subdomain().IsMatch(name);
 
-    /// <summary>Checks whether a name is a valid wildcard DNS name, which is <c>*.</c> followed by an RFC 1123 subdomain.</summary>
+    /// <summary>Checks for <c>*.</c> followed by an RFC 1123 subdomain.</summary>
     public static bool IsWildcard(string name) =>
         name.Length <= MaxLength && name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name[2..]);
 
-    /// <summary>
-    /// Suggests a valid DNS name that is as close as possible to the given invalid name. Returns null if no valid name can be derived.
-    /// </summary>
+    /// <summary>Returns the closest valid name, or null if none can be derived.</summary>
     public static string? Suggest(string name)
     {
         string lower = NotAllowed().Replace(name.Trim().ToLowerInvariant(), "-");

@@ -15,8 +15,8 @@ internal static class EnvironmentFields
     private static readonly string[] FieldReference = ["apiVersion", "fieldPath"];
 
     /// <summary>
-    /// Reads one environment variable from YAML. If <paramref name="valueIsOptional"/> is true, a missing <c>value</c> field means an empty
-    /// string, as in the Kubernetes API. If it is false, a missing <c>value</c> field is an error.
+    /// If <paramref name="valueIsOptional"/> is true, a missing <c>value</c> is an empty string, as in the Kubernetes API. Otherwise it is
+    /// an error.
     /// </summary>
     public static EtcdEnvironmentVariable Read(YamlMapReader map, bool valueIsOptional)
     {
@@ -47,7 +47,7 @@ internal static class EnvironmentFields
 
     public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);
 
-    /// <summary>Writes etcd's extra arguments and environment variables to YAML, as two lists of name and value pairs.</summary>
+    /// <summary>Writes <c>extraArgs</c> and <c>extraEnvs</c> as lists.</summary>
     public static void Write(
         YamlLines yaml, int column, IReadOnlyList<EtcdNameValue> arguments, IReadOnlyList<EtcdEnvironmentVariable> variables)
     {

@@ -7,31 +7,23 @@ using System.Text;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Computes the member IDs and the cluster ID that etcd will assign when it bootstraps a new cluster from a static member list. The ID of a
-/// member that joins later cannot be computed, because etcd derives that ID partly from the current time. The formulas come from etcd's
-/// NewMember and genID functions (server/etcdserver/api/membership).
+/// Computes the member IDs and the cluster ID that etcd assigns at a bootstrap (NewMember and genID in server/etcdserver/api/membership).
+/// The ID of a member that joins later cannot be computed, because it depends on the current time.
 /// </summary>
 internal static class EtcdIds
 {
     /// <summary>etcd's default of <c>--initial-cluster-token</c>.</summary>
     public const string DefaultToken = "etcd-cluster";
 
-    /// <summary>
-    /// Checks whether the member and cluster IDs can be computed. That is not possible until the topology's initial-cluster-token has been
-    /// generated.
-    /// </summary>
+    /// <summary>The IDs cannot be computed until the topology's token has been generated.</summary>
     public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
 
     /// <summary>
-    /// Checks whether the topology sets a custom initial-cluster-token. A custom token makes the member IDs and the cluster ID unique. With
-    /// etcd's default token, any two clusters that use the same addresses get the same IDs.
+    /// A custom token makes the IDs unique. With etcd's default token, two clusters on the same addresses get the same IDs.
     /// </summary>
     public static bool AreUnique(EtcdTopology topology) => topology.InitialClusterToken is not (null or DefaultToken);
 
-    /// <summary>
-    /// Computes a member ID as etcd does. The sorted peer URLs and the cluster token are concatenated and hashed with SHA-1. The ID is the
-    /// first 8 bytes of that hash, read as a big-endian number.
-    /// </summary>
+    /// <summary>The ID is the first 8 bytes, big-endian, of the SHA-1 of the sorted peer URLs and the token.</summary>
     /// <param name="peerUrls">The member's peer URLs, as they appear in <c>--initial-cluster</c>.</param>
     /// <param name="token">The value of <c>--initial-cluster-token</c>, or null for etcd's default token.</param>
     public static ulong MemberId(IEnumerable<string> peerUrls, string? token)
@@ -58,10 +50,7 @@ internal static class EtcdIds
         return FirstEightBytesOfHash(bytes);
     }
 
-    /// <summary>
-    /// Returns the cluster ID that is recorded in the topology. If none is recorded, computes the ID that etcd will assign when the
-    /// topology's members form a new cluster.
-    /// </summary>
+    /// <summary>Returns the recorded cluster ID, or else the ID that etcd will assign at the bootstrap.</summary>
     public static ulong ClusterId(EtcdTopology topology) => topology.ClusterId is { } id
         ? ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
         : ClusterId(topology.Members.Select(m => MemberId(topology, m)));

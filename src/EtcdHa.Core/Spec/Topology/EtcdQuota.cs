@@ -7,10 +7,10 @@ internal static class EtcdQuota
 {
     public const string Flag = "quota-backend-bytes";
 
-    /// <summary>etcd's default limit for the database size, in bytes (etcd source: server/storage/quota.go, DefaultQuotaBytes).</summary>
+    /// <summary>In bytes (DefaultQuotaBytes in etcd's server/storage/quota.go).</summary>
     public const long Default = 2L << 30;
 
-    /// <summary>Returns the maximum size of a member's database (quota-backend-bytes), in bytes.</summary>
+    /// <summary>Returns a member's quota in bytes.</summary>
     public static long Of(EtcdTopology topology, EtcdMember member) => Parse(member.ExtraValue(topology, Flag));
 
     /// <summary>Returns the quota, in bytes, for a value of the flag. etcd uses its default if the flag is missing or 0.</summary>

@@ -22,9 +22,7 @@ internal static class EtcdUrls
 
     public static int EffectiveMetricsPort(this EtcdMember member, EtcdTopology topology) => member.MetricsPort ?? topology.MetricsPort;
 
-    /// <summary>
-    /// Returns the advertised client URL, such as <c>https://10.0.0.6:2379</c>. It uses the DNS name if the member has one.
-    /// </summary>
+    /// <summary>The advertised client URL, such as <c>https://10.0.0.6:2379</c>.</summary>
     public static string ClientUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.ClientHost(topology), member.EffectiveClientPort(topology));
 
@@ -50,27 +48,21 @@ internal static class EtcdUrls
     public static string WithHost(string urls, string from, string to) => string.Join(
         ',', urls.Split(',').Select(text => MemberUrl.Parse(text) is { } url && url.Host == from ? $"{url with { Host = to }}" : text));
 
-    /// <summary>
-    /// Returns the advertised peer URL, such as <c>https://10.0.0.6:2380</c>. It uses the DNS name if the member has one.
-    /// </summary>
+    /// <summary>The advertised peer URL, such as <c>https://10.0.0.6:2380</c>.</summary>
     public static string PeerUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.DnsName ?? member.Address, member.EffectivePeerPort(topology));
 
-    /// <summary>Returns the URL on which the member listens for clients, such as <c>https://10.0.0.6:2379</c>.</summary>
     public static string ListenClientUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(
             member.ClientHost(topology) is var host && IpLiteral.TryParse(host, out _) ? host : member.Address,
             member.EffectiveClientPort(topology));
 
-    /// <summary>Returns the URL on which the member listens for peers, such as <c>https://10.0.0.6:2380</c>.</summary>
     public static string ListenPeerUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.Address, member.EffectivePeerPort(topology));
 
     /// <summary>
-    /// Returns the URL at which a member serves its metrics and answers the kubelet's probes. The default is <c>http://127.0.0.1:2381</c>,
-    /// or <c>http://[::1]:2381</c> for an IPv6 member. The extra etcd argument <c>listen-metrics-urls</c> overrides the default. If that
-    /// argument lists several URLs, the first URL is returned, because kubeadm uses that URL for the probes. If the argument is given more
-    /// than once, its last occurrence is used.
+    /// Returns the URL for metrics and the kubelet's probes. With an extra <c>listen-metrics-urls</c>, it is the first URL of the last such
+    /// argument, which kubeadm uses for the probes.
     /// </summary>
     public static string MetricsUrl(this EtcdMember member, EtcdTopology topology)
         => member.ExtraValue(topology, EtcdFlags.ListenMetricsUrls)?.Split(',')[0] ?? DefaultMetricsUrl(member, topology);

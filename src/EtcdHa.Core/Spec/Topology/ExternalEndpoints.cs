@@ -3,10 +3,9 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Compares a control plane's configured etcd endpoints with a topology's members.</summary>
 internal static class ExternalEndpoints
 {
-    /// <summary>Matches the etcd endpoints that are configured on a control plane host to the members of the topology.</summary>
-    /// <param name="row">A template for the results. Each result starts as a copy of this template.</param>
-    /// <param name="addresses">The IP addresses of each host name in the endpoint URLs, as seen from the control plane host. They are
-    /// needed to match an endpoint that uses a DNS name or 127.0.0.1 to a member.</param>
+    /// <param name="row">The template for the results.</param>
+    /// <param name="addresses">The IP addresses of each host name in the endpoints, as seen from the control plane host. They match a DNS
+    /// name or 127.0.0.1 to a member.</param>
     /// <returns>One result per endpoint, followed by one result for each member that is missing from the endpoints.</returns>
     public static IReadOnlyList<EtcdExternalEndpoint> Compare(
         EtcdExternalEndpoint row, IEnumerable<string> endpoints, ILookup<string, string> addresses)

@@ -13,29 +13,20 @@ internal static partial class InitialClusterState
     public const string New = "new";
     public const string Existing = "existing";
 
-    /// <summary>
-    /// Sets <c>initial-cluster-state</c> to <c>existing</c> in the text of a manifest or kubeadm configuration, and returns the result. If
-    /// the topology's cluster has not been bootstrapped yet, returns the text unchanged.
-    /// </summary>
+    /// <summary>Sets the flag to <c>existing</c> if the cluster has been bootstrapped. Otherwise the text is unchanged.</summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 
-    /// <summary>
-    /// Returns a manifest or kubeadm configuration with <c>initial-cluster-state</c> changed from <c>new</c> to <c>existing</c>, or the
-    /// reverse.
-    /// </summary>
+    /// <summary>Changes the flag from <c>new</c> to <c>existing</c>, or the reverse.</summary>
     public static string Opposite(string text) => IsNew(text) ? With(text, Existing) : With(text, New);
 
     public static bool IsNew(string text) => Value().Match(text).Value == New;
 
-    /// <summary>
-    /// Checks whether two manifests, or two kubeadm configurations, are equal apart from the value of <c>initial-cluster-state</c>.
-    /// </summary>
+    /// <summary>Checks whether two texts are equal apart from the flag's value.</summary>
     public static bool AreEquivalent(string one, string? other) => other is not null && With(one, New) == With(other, New);
 
     private static string With(string text, string value) => Value().Replace(text, value);
 
-    // Matches the value of initial-cluster-state ("new" or "existing") in a manifest, or in the extraArgs of a kubeadm configuration.
-    // extraArgs is a map up to v1beta3, and a list of name and value pairs in v1beta4.
+    // Matches the value in a manifest, or in extraArgs, which is a map up to v1beta3 and a list of names and values in v1beta4.
     [GeneratedRegex(@"(?<=initial-cluster-state\W+(?:value\W+)?)(?:new|existing)\b")]
     private static partial Regex Value();
 }

@@ -14,11 +14,7 @@ internal static class InitialClusterToken
 {
     private const int RandomBytes = 16;
 
-    /// <summary>
-    /// Returns a new initial-cluster-token: <c>etcd-cluster-</c> followed by 32 random hexadecimal digits. These 128 random bits make it
-    /// practically impossible for two clusters to get the same token.
-    /// </summary>
-    /// <param name="randomBytes">A function that returns the requested number of random bytes.</param>
+    /// <summary>Returns <c>etcd-cluster-</c> followed by 128 random bits in hex.</summary>
     public static string New(Func<int, byte[]> randomBytes)
         => "etcd-cluster-" + Convert.ToHexString(randomBytes(RandomBytes)).ToLowerInvariant();
 }

@@ -10,11 +10,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static class IpLiteral
 {
-    /// <summary>Tries to parse an IP address. The text must not contain brackets, a port or an IPv6 zone.</summary>
+    /// <summary>The text must not contain brackets, a port or an IPv6 zone.</summary>
     public static bool TryParse(string text, out IPAddress address)
     {
-        // Accept an IPv4 address only in its canonical form, without leading zeros. Go 1.17 and later also reject leading zeros, because
-        // some programs read such numbers as octal.
+        // Like Go 1.17 and later, reject leading zeros in an IPv4 address, because some programs read them as octal.
         IPAddress? parsed = !text.Contains(':', StringComparison.Ordinal)
             ? ParseSloppy(text) is { } four && four.ToString() == text ? four : null
             : text.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') && IPAddress.TryParse(text, out IPAddress? six) ? six

@@ -11,8 +11,7 @@ internal static partial class KubeletFields
     public static readonly string[] Names =
         ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
 
-    // The KubeletConfiguration fields that change the address and port of the kubelet's health endpoint. Users must not set these fields,
-    // because EtcdHa checks the kubelet's health at the default address and port.
+    // Users must not set these fields, because EtcdHa checks the kubelet's health at the default address and port.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
     public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()
@@ -44,7 +43,6 @@ internal static partial class KubeletFields
         }
     }
 
-    /// <summary>Validates the kubelet options of a topology or a member, and throws if an option is invalid.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubeletOptionInvalid</c>.</exception>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static void Check(EtcdKubeletOptions kubelet)
@@ -64,10 +62,7 @@ internal static partial class KubeletFields
         }
     }
 
-    /// <summary>
-    /// Returns the fields of the KubeletConfiguration for an etcd host. The result starts with the fields that the kubeadm HA etcd guide
-    /// sets, in the guide's order. The user's own kubelet settings come after those fields.
-    /// </summary>
+    /// <summary>Returns the KubeletConfiguration: the kubeadm guide's fields in its order, followed by the user's settings.</summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static JsonObject Configuration(string cgroupDriver, string runtimeEndpoint, string manifestDirectory, string? settings)
     {
@@ -111,7 +106,7 @@ internal static partial class KubeletFields
         }
     }
 
-    /// <summary>Parses the user's KubeletConfiguration fields from JSON text. Null is treated as an empty JSON object.</summary>
+    /// <summary>Parses the user's settings from JSON. Null is an empty object.</summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>: the text is not a JSON object.</exception>
     public static JsonObject Parse(string? settings)
     {
@@ -141,8 +136,7 @@ internal static partial class KubeletFields
         }
     }
 
-    // Merges the user's kubelet settings into the KubeletConfiguration fields. The settings are sorted by name, because they may come from
-    // a PowerShell hashtable, which has no fixed order. Sorting ensures that the same settings always produce the same configuration file.
+    // The settings may come from a hashtable, which has no fixed order. Sort them, so that the file is always the same.
     private static void Merge(JsonObject given, JsonObject fields, string parent)
     {
         foreach ((string name, JsonNode? value) in given.OrderBy(f => f.Key, StringComparer.Ordinal))

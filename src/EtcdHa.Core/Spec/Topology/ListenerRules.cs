@@ -5,11 +5,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates the listen URLs that the user specified in extra etcd arguments, such as <c>listen-metrics-urls</c>.</summary>
 internal static class ListenerRules
 {
-    /// <summary>
-    /// Validates the listen URLs in the extra etcd arguments, and checks that they do not conflict with a member's ports.
-    /// </summary>
-    /// <param name="topology">The topology whose extra etcd arguments are checked.</param>
-    /// <param name="members">The members that run with those arguments.</param>
+    /// <param name="members">The members that run with the topology's extra arguments.</param>
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
         warnings.AddRange(MemberListener.GivenUrls(topology).Where(g => MemberListener.Of(g.Flag, g.Url) is null).Select(
@@ -65,8 +61,7 @@ internal static class ListenerRules
         bool HasOwn(EtcdMember one) => one.ExtraArgs.Any(argument => argument.Name == flag);
     }
 
-    // Checks whether the MetricsPort setting gives a member a metrics port other than kubeadm's default, 2381. The member's own MetricsPort
-    // takes precedence over the topology's. If the member has its own listen-metrics-urls argument, only the member's MetricsPort counts.
+    // If the member has its own listen-metrics-urls argument, the topology's MetricsPort does not count.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);
@@ -78,7 +73,7 @@ internal static class ListenerRules
         List<MemberListener> before = [];
         foreach (MemberListener listener in MemberListener.Of(member, topology))
         {
-            // Reject a listen URL that has another member's address. etcd would fail with "bind: cannot assign requested address".
+            // etcd would fail with "bind: cannot assign requested address".
             if (!MemberRules.IsLocal(member)
                 && topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
@@ -89,7 +84,7 @@ internal static class ListenerRules
                         + "Set this flag separately for each member with New-EtcdMember -ExtraArg.");
             }
 
-            // Reject two listen URLs with the same address and port. etcd would fail with "bind: address already in use".
+            // etcd would fail with "bind: address already in use".
             if (before.Find(b => b.ConflictsWith(listener)) is { } taken)
             {
                 string uses = taken.Use == listener.Use

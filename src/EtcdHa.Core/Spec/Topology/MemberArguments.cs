@@ -4,22 +4,16 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds the list of a member's extra etcd arguments. The list starts with the seven arguments that the kubeadm HA etcd guide sets. Next
-/// come the user's arguments for the whole topology and for this member. Both the kubeadm configuration and the static pod manifest are
-/// generated from this list, so those two files always agree.
+/// Builds a member's extra arguments: the seven of the kubeadm guide, followed by the user's. The kubeadm configuration and the manifest
+/// are both generated from this list, so they always agree.
 /// </summary>
 internal static class MemberArguments
 {
-    /// <summary>
-    /// The name of etcd's <c>initial-cluster-token</c> flag. A unique value for this flag distinguishes a cluster from earlier clusters
-    /// that used the same IP addresses.
-    /// </summary>
     public const string InitialClusterToken = "initial-cluster-token";
 
     /// <summary>
-    /// Returns a copy of the topology that also contains one member's extra etcd arguments and environment variables. If the member and the
-    /// topology both set an argument or variable, only the member's value is kept. Keeping both values would not reliably give the member's
-    /// value precedence: kubeadm's API up to v1beta3 allows only one value per name, and kubeadm 1.31 sorts duplicate arguments by value.
+    /// Returns the topology with one member's settings merged in. The member's argument or variable replaces the topology's. Keeping both
+    /// would not work: kubeadm's API up to v1beta3 allows one value per name, and kubeadm 1.31 sorts duplicates by value.
     /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {
@@ -55,10 +49,7 @@ internal static class MemberArguments
     /// <summary>Checks whether a text, such as a flag's value or a patch, contains the member's IP address.</summary>
     public static bool IsMentionedIn(this EtcdMember member, string text) => AddressOf(member).IsMatch(text);
 
-    /// <summary>
-    /// Returns a member's extra etcd arguments, in the same order as in the kubeadm HA etcd guide. If the topology has an
-    /// <c>initial-cluster-token</c>, that argument is inserted after <c>initial-cluster-state</c>. The user's own arguments come last.
-    /// </summary>
+    /// <summary>Returns the arguments in the order of the kubeadm guide. The user's own come last.</summary>
     public static IReadOnlyList<EtcdNameValue> Of(EtcdTopology topology, EtcdMember member)
     {
         List<EtcdNameValue> arguments =

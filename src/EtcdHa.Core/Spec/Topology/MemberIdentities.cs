@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Computes the IDs, URLs and image of a cluster's members before the cluster exists.</summary>
 internal static class MemberIdentities
 {
-    /// <summary>Returns the IDs, URLs and image of each member, in topology order.</summary>
+    /// <summary>The result is in topology order.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the image cannot be determined.</exception>
     public static IReadOnlyList<EtcdMemberIdentity> Of(EtcdTopology topology, string? stagingPath)
     {

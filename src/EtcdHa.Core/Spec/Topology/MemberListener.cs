@@ -16,9 +16,7 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
         ["listen-client-http-urls"] = "HTTP",
     };
 
-    /// <summary>
-    /// Returns every IP address and port on which a member's etcd listens. Listen URLs that etcd would reject are skipped.
-    /// </summary>
+    /// <summary>Listen URLs that etcd would reject are skipped.</summary>
     public static IEnumerable<MemberListener> Of(EtcdMember member, EtcdTopology topology)
     {
         (string Flag, string Url)[] given = [.. GivenUrls(topology.For(member))];
@@ -32,9 +30,7 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
             .OfType<MemberListener>();
     }
 
-    /// <summary>
-    /// Returns the URLs that the topology's extra etcd arguments tell etcd to listen on. Each URL is paired with the name of its flag.
-    /// </summary>
+    /// <summary>Returns the listen URLs in the topology's extra arguments.</summary>
     public static IEnumerable<(string Flag, string Url)> GivenUrls(EtcdTopology topology)
         => from flag in Uses.Keys
            let urls = topology.ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value
@@ -42,18 +38,13 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
            from url in urls.Split(',')
            select (flag, url.Trim());
 
-    /// <summary>
-    /// Parses one of etcd's listen URLs into an IP address and a port. Returns null if etcd would reject the URL. For example, etcd rejects
-    /// a listen URL that has a path, or that has a DNS name other than localhost.
-    /// </summary>
+    /// <summary>Returns null if etcd would reject the URL, for example because it has a path, or a DNS name other than localhost.</summary>
     public static MemberListener? Of(string flag, string url)
         => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")
             ? new(Uses[flag], flag, parsed.IsAddress ? parsed.Host : "127.0.0.1", parsed.Port)
             : null;
 
-    /// <summary>
-    /// Checks whether two listeners conflict. In Go, a listener on 0.0.0.0 or :: occupies the port on all IPv4 and IPv6 addresses.
-    /// </summary>
+    /// <summary>In Go, a listener on 0.0.0.0 or :: occupies the port on all IPv4 and IPv6 addresses.</summary>
     public bool ConflictsWith(MemberListener other)
         => Port == other.Port && (Host == other.Host || Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::");
 }

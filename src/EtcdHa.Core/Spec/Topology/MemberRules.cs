@@ -7,10 +7,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates individual members, and checks members for conflicts with each other.</summary>
 internal static class MemberRules
 {
-    /// <summary>
-    /// The name of the CA's subfolder in the staging folder. Each member also has a subfolder there, named after the member, so no member
-    /// may be named "pki".
-    /// </summary>
+    /// <summary>The CA's subfolder in the staging folder. Each member's subfolder is beside it, so no member may have this name.</summary>
     private const string PkiFolder = "pki";
 
     /// <summary>Validates a single member and returns it with canonical addresses.</summary>
@@ -55,8 +52,8 @@ internal static class MemberRules
             CheckSeparateHosts(topology);
         }
 
-        // Reject a mix of IPv4 and IPv6 members. etcd and kubeadm accept a mix, but the kubeadm HA etcd guide says that etcd does not
-        // support dual stack. A mix also has no benefit, because every host would need both address families to reach all members.
+        // etcd and kubeadm accept a mix of IPv4 and IPv6 members, but the kubeadm guide says that etcd does not support dual stack. A mix
+        // also has no benefit, because every host would need both address families.
         EtcdMember first = topology.Members[0];
         EtcdMember? other = topology.Members.FirstOrDefault(m => IpLiteral.IsIPv6(m.Address) != IpLiteral.IsIPv6(first.Address));
         if (other is not null)
@@ -132,8 +129,8 @@ internal static class MemberRules
 
     private static void CheckDnsName(EtcdMember member)
     {
-        // A member's DnsName must be a valid lower-case DNS name, because etcd's TLS library (Go) compares the names in certificates
-        // literally. An IP address is rejected too: it belongs in the member's Address setting.
+        // The name must be in lower case, because Go's TLS library compares the names in certificates literally. An IP address belongs in
+        // the member's Address.
         if (member.DnsName is string name && (!DnsNames.IsSubdomain(name) || IpLiteral.TryParse(name, out _) || name == "localhost"))
         {
             throw new EtcdTopologyException(EtcdError.MemberDnsNameInvalid, member.Name, name);
@@ -151,8 +148,8 @@ internal static class MemberRules
 
         if (address.IsIPv4MappedToIPv6)
         {
-            // Reject an IPv4-mapped IPv6 address (::ffff:a.b.c.d). Go formats it as IPv4 and .NET formats it as IPv6, so EtcdHa's URLs,
-            // SANs and member IDs would not match those of kubeadm and etcd.
+            // Go formats ::ffff:a.b.c.d as IPv4 and .NET as IPv6, so the URLs, SANs and member IDs would not match those of kubeadm and
+            // etcd.
             throw new EtcdTopologyException(EtcdError.MemberAddressMapped, member.Name, text, address.MapToIPv4());
         }
 

@@ -22,10 +22,7 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
         return parts[0].Success ? new(parts["scheme"].Value, host, int.Parse(parts["port"].ValueSpan, provider: null)) : null;
     }
 
-    /// <summary>
-    /// Rewrites an etcd member URL so that its host is in canonical form. Text that is not a single URL with a host and a port is returned
-    /// unchanged.
-    /// </summary>
+    /// <summary>Returns a URL with its host in canonical form. Any other text is returned unchanged.</summary>
     public static string Canonical(string text) => Parse(text)?.ToString() ?? text;
 
     public override string ToString() => $"{Scheme}://{EtcdUrls.HostAndPort(Host, Port)}";

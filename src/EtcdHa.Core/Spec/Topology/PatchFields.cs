@@ -52,7 +52,6 @@ internal static partial class PatchFields
         }
     }
 
-    /// <summary>Parses the content of a patch.</summary>
     /// <exception cref="EtcdTopologyException"><c>PatchInvalid</c>: the content is not what the patch's type requires.</exception>
     public static JsonNode Parse(EtcdPatch patch)
     {

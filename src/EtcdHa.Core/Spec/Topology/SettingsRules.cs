@@ -22,9 +22,7 @@ internal static partial class SettingsRules
             CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDirectory),
     };
 
-    /// <summary>
-    /// Validates a topology's cluster-wide settings, such as versions, paths and ports. The topology must already be normalized.
-    /// </summary>
+    /// <summary>The topology must be normalized.</summary>
     public static void CheckSettings(EtcdTopology topology, List<string> warnings)
     {
         KubernetesRelease release = KubernetesReleases.Of(topology);
@@ -99,9 +97,8 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // Check that the data, certificates and manifest directories are not nested inside each other. The etcd pod mounts the data and the
-        // certificates as separate volumes, so those two directories must not overlap. The manifest directory must not overlap with either,
-        // because the kubelet treats every file in it as a pod manifest.
+        // The pod mounts the data and the certificates as separate volumes, and the kubelet runs every file in the manifest directory, so
+        // none of the three may contain another.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),
@@ -153,8 +150,7 @@ internal static partial class SettingsRules
         }
     }
 
-    // Validates the health check timeout. kubeadm divides this timeout by the startup probe's period (10 s) to get the probe's
-    // failureThreshold, which must be at least 1 and fit in 32 bits.
+    // kubeadm divides the timeout by the startup probe's period (10 s) to get failureThreshold, which must be at least 1 and fit 32 bits.
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
         string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so the startup probe would give etcd no time to start"
@@ -181,7 +177,7 @@ internal static partial class SettingsRules
     /// <summary>Validates an absolute path on the hosts and removes any trailing slash.</summary>
     public static string CanonicalPath(string what, string path)
     {
-        // Reject a relative path, as kubeadm does. kubeadm's error is "path is not absolute".
+        // kubeadm also rejects a relative path, with "path is not absolute".
         if (path is null || !path.StartsWith('/'))
         {
             throw new EtcdTopologyException(EtcdError.PathNotAbsolute, what, path) { Subject = path };
@@ -200,7 +196,6 @@ internal static partial class SettingsRules
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex IPv4Lookalike();
 
-    // Matches a valid container image tag.
     [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9._-]{0,127}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Tag();
 

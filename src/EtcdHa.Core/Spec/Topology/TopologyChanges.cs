@@ -1,17 +1,11 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Updates the topology in the user's topology file after a command has changed the cluster. Each method handles one kind of command, and
-/// updates only the topology fields that this kind of command changes.
+/// Updates the topology in the user's file after a command. Each method copies only the fields that one kind of command changes.
 /// </summary>
 internal static class TopologyChanges
 {
-    /// <summary>
-    /// Returns the user's topology, updated after a membership change. Only four things are updated: the entry of the changed member, the
-    /// cluster ID and UID, the initial-cluster-token, and the setting that names the host that stores the CA key.
-    /// </summary>
-    /// <param name="file">The topology as stored in the user's topology file.</param>
-    /// <param name="desired">The topology after the membership change, which supplies the new values.</param>
+    /// <summary>Applies a membership change.</summary>
     /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
     public static EtcdTopology WithMemberOf(this EtcdTopology file, EtcdTopology desired, EtcdMember changed)
     {
@@ -24,8 +18,7 @@ internal static class TopologyChanges
             ClusterUid = desired.ClusterUid ?? file.ClusterUid,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
-            // If the user's topology file leaves the initial-cluster-token to be generated, do not write the token to that file. A
-            // generated token is stored in the staging folder instead.
+            // A generated token is stored in the staging folder, not in the user's file.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
             Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]
@@ -33,12 +26,7 @@ internal static class TopologyChanges
         };
     }
 
-    /// <summary>
-    /// Returns the user's topology, updated after a version change. The Kubernetes version, kubeadm API version and etcd image tag are
-    /// updated. The extra etcd arguments are updated too, because flag names depend on the etcd version.
-    /// </summary>
-    /// <param name="file">The topology as stored in the user's topology file.</param>
-    /// <param name="desired">The topology after the version change, which supplies the new values.</param>
+    /// <summary>Applies a version change. It includes the extra arguments, because flag names depend on the etcd version.</summary>
     public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
     {
         KubernetesVersion = desired.KubernetesVersion,
@@ -53,11 +41,7 @@ internal static class TopologyChanges
         ],
     };
 
-    /// <summary>
-    /// Returns the topology from the user's file, updated with the settings that <c>Import-EtcdCluster -Refresh</c> read from the hosts.
-    /// </summary>
-    /// <param name="file">The topology that the file holds.</param>
-    /// <param name="refreshed">The topology that was read from the hosts.</param>
+    /// <summary>Applies the settings that <c>Import-EtcdCluster -Refresh</c> read from the hosts.</summary>
     public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
     {
         ClusterId = refreshed.ClusterId,

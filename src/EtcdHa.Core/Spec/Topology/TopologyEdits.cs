@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class TopologyEdits
 {
     /// <summary>Returns the topology with additional SANs in the server and peer certificates of the specified members.</summary>
-    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SanInvalid</c>.</exception>
     public static EtcdTopology WithSans(this EtcdTopology topology, IEnumerable<EtcdMember> members, IEnumerable<string> sans)
     {
         string[] names = [.. members.Select(m => m.Name)];

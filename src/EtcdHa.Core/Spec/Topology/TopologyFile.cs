@@ -1,9 +1,8 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Reads and writes a topology as one YAML file that can be kept in git. A field has the same name as in kubeadm's configuration if kubeadm
-/// has an equivalent field. A misspelled field is an error. This is stricter than kubeadm, which warns about a misspelled field and ignores
-/// it, and then often issues certificates with missing SANs.
+/// Reads and writes a topology as one YAML file that can be kept in git. Fields have kubeadm's names where kubeadm has an equivalent. A
+/// misspelled field is an error. kubeadm only warns about one, and then often issues certificates with missing SANs.
 /// </summary>
 internal static class TopologyFile
 {
@@ -11,8 +10,7 @@ internal static class TopologyFile
     public const string Kind = "EtcdTopology";
 
     /// <summary>
-    /// The keyword that disables the token in the <c>initialClusterToken</c> field of a topology file. With this keyword, etcd runs without
-    /// <c>--initial-cluster-token</c>. If the field is omitted instead, EtcdHa generates a token (see
+    /// The value of <c>initialClusterToken</c> that runs etcd without a token. If the field is omitted, a token is generated (see
     /// <see cref="EtcdTopology.IsTokenGenerated"/>).
     /// </summary>
     public const string NoToken = "none";
@@ -33,13 +31,9 @@ internal static class TopologyFile
         }
     }
 
-    /// <summary>
-    /// Parses a topology file, and checks its structure and the types of its fields. The fields' values are checked separately, by
-    /// <see cref="TopologyRules.Validate"/>.
-    /// </summary>
-    /// <exception cref="EtcdTopologyException">The text is not YAML, or a field is unknown, misspelled, duplicated, missing or of the wrong
-    /// type. The error ID starts with <c>TopologyFile</c>. The error gives the position of the problem, and its message shows that position
-    /// as <c>file(line,column)</c>.</exception>
+    /// <summary>Checks the structure and the types of the fields. <see cref="TopologyRules.Validate"/> checks their values.</summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, with the position as <c>file(line,column)</c>: the text is not YAML,
+    /// or a field is unknown, duplicated, missing or of the wrong type.</exception>
     public static EtcdTopology Read(string yaml, string fileName) => TopologyFileReader.Read(yaml, fileName);
 
     /// <summary>

@@ -32,9 +32,6 @@ internal static class TopologyFileFields
         "connectTimeout", "commandTimeout", "sudoMode", "jumpHost", "allowWeakAlgorithms",
     ];
 
-    /// <summary>
-    /// The fields that an SSH target can have in the topology file. An SSH target is the value of a member's <c>ssh</c> field, or an item
-    /// of a <c>jumpHost</c> list.
-    /// </summary>
+    /// <summary>The fields of a member's <c>ssh</c>, a control plane host or a jump host.</summary>
     public static readonly string[] SshTarget = ["host", .. Ssh, "hostKeyFingerprint", "configFile"];
 }

@@ -36,8 +36,7 @@ internal sealed class TopologyFileWriter
         _yaml.Duration(0, "caCertificateValidityPeriod", topology.CaCertificateValidity.Unless(defaults.CaCertificateValidity));
         _yaml.Duration(0, "healthCheckTimeout", topology.HealthCheckTimeout.Unless(defaults.HealthCheckTimeout));
 
-        // Write "initialClusterToken: none" if the cluster uses no token. Omit the initialClusterToken field if a token will be generated
-        // later.
+        // "none" means that the cluster has no token. An omitted field means that a token will be generated.
         _yaml.Text(0, "initialClusterToken", topology.InitialClusterToken ?? (topology.IsTokenGenerated ? null : TopologyFile.NoToken));
         _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);

@@ -8,18 +8,17 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Validates a topology. The rules ensure that kubeadm accepts the generated configuration, that etcd starts with the generated manifest,
-/// and that the members can reach each other. The rules are stricter than kubeadm's own validation. They also reject settings that would
-/// cause a failure later, such as a path outside the etcd pod's volumes.
+/// Validates and normalizes a topology, so that kubeadm accepts the configuration, etcd starts with the manifest, and the members can reach
+/// each other. The rules are stricter than kubeadm's. The other types in this folder read and write the topology file, and derive a
+/// member's URLs, arguments and IDs.
 /// </summary>
 internal static partial class TopologyRules
 {
     /// <summary>etcd's recommended maximum cluster size. More members slow down writes for little extra safety (etcd FAQ).</summary>
     private const int MaxAdvisedMembers = 7;
 
-    /// <summary>Validates and normalizes a topology.</summary>
-    /// <exception cref="EtcdTopologyException">The topology violates a validation rule. Each rule has its own error ID. The exception's
-    /// Subject property is the name of the invalid member, or the invalid value.</exception>
+    /// <exception cref="EtcdTopologyException">Each rule has its own error ID. The subject is the member's name or the invalid
+    /// value.</exception>
     public static ValidatedTopology Validate(EtcdTopology topology)
     {
         if (topology.Members.Count == 0)
@@ -52,7 +51,7 @@ internal static partial class TopologyRules
         return new(canonical, warnings);
     }
 
-    /// <summary>Checks the name of a cluster. Null is valid, because the name is optional.</summary>
+    /// <summary>Null is valid, because a cluster's name is optional.</summary>
     /// <exception cref="EtcdTopologyException"><c>TopologyNameInvalid</c>.</exception>
     public static void RequireValidName(string? name)
     {
@@ -62,10 +61,8 @@ internal static partial class TopologyRules
         }
     }
 
-    /// <summary>
-    /// Validates a single member and normalizes its addresses. Checks that need the rest of the topology are not run.
-    /// </summary>
-    /// <exception cref="EtcdTopologyException">A setting is invalid. The exception's Subject property is the member's name.</exception>
+    /// <summary>Validates a member and normalizes its addresses, without the checks that need a topology.</summary>
+    /// <exception cref="EtcdTopologyException">A setting is invalid. The subject is the member's name.</exception>
     public static EtcdMember ValidateMember(EtcdMember member)
     {
         KubeletFields.Check(member.Kubelet);
@@ -90,7 +87,6 @@ internal static partial class TopologyRules
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {
-        // Warn if the topology has no initial-cluster-token. No warning is needed if EtcdHa will generate the token later.
         if (topology.InitialClusterToken is null)
         {
             if (!topology.IsTokenGenerated)
@@ -138,8 +134,7 @@ internal static partial class TopologyRules
         }
     }
 
-    // The pattern of a valid initial-cluster-token. etcd accepts any text, but EtcdHa allows only characters that never need quoting in a
-    // file, shell or log.
+    // etcd accepts any token. EtcdHa allows only characters that never need quoting in a file, a shell or a log.
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,127}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Token();
 }

@@ -3,9 +3,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// <summary>Suggests the correct name for a misspelled field in a YAML file.</summary>
 internal static class FieldNames
 {
-    /// <summary>
-    /// Returns the known field name whose spelling is most similar to <paramref name="name"/>, or null if no known name is similar enough.
-    /// </summary>
+    /// <summary>Returns null if no known name is similar enough.</summary>
     public static string? Nearest(string name, IEnumerable<string> known)
     {
         int allowed = Math.Max(1, name.Length / 3);

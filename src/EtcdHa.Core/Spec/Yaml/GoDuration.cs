@@ -21,8 +21,7 @@ internal static partial class GoDuration
             return "0s";
         }
 
-        // Convert the tick count to the decimal type before calling Math.Abs. With a 64-bit integer, Math.Abs would overflow for
-        // TimeSpan.MinValue.
+        // With a 64-bit integer, Math.Abs would overflow for TimeSpan.MinValue.
         decimal ticks = Math.Abs((decimal)value.Ticks);
         decimal hours = decimal.Floor(ticks / TimeSpan.TicksPerHour);
         decimal minutes = decimal.Floor(ticks % TimeSpan.TicksPerHour / TimeSpan.TicksPerMinute);
@@ -39,10 +38,7 @@ internal static partial class GoDuration
         return text.ToString();
     }
 
-    /// <summary>
-    /// Parses a duration such as <c>1h30m</c>, with the same syntax as Go's <c>time.ParseDuration</c>. A duration is a sequence of numbers.
-    /// Each number has a unit and may have a fraction. As in Go, the maximum is 292 years. The result is truncated to a multiple of 100 ns.
-    /// </summary>
+    /// <summary>As in Go, the maximum is 292 years. The result is truncated to a multiple of 100 ns.</summary>
     public static bool TryParse(string text, out TimeSpan value)
     {
         value = TimeSpan.Zero;
@@ -71,12 +67,10 @@ internal static partial class GoDuration
         return true;
     }
 
-    // The largest absolute value of a Go duration, in nanoseconds. Go stores a duration in an int64, so the most negative duration is -2^63
-    // nanoseconds.
+    // Go stores a duration as int64 nanoseconds, so the largest magnitude is that of -2^63.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
-    // Converts one component of a duration, such as the 1.5 in "1.5h", to nanoseconds. The parameter "unit" is the length of the
-    // component's unit in nanoseconds. Returns null if the result is too large for a Go duration.
+    // "unit" is the unit's length in nanoseconds. Returns null if the result is too large for Go.
     private static UInt128? Nanoseconds(string number, ulong unit)
     {
         string[] parts = number.Split('.');
@@ -89,8 +83,7 @@ internal static partial class GoDuration
         return sum <= MinMagnitude ? sum : null;
     }
 
-    // Converts the digits after a duration's decimal point to nanoseconds. Like Go, this method uses floating-point arithmetic and ignores
-    // digits that would overflow a 64-bit integer.
+    // Like Go, uses floating-point arithmetic and ignores digits that would overflow a 64-bit integer.
     private static ulong FractionNanoseconds(string digits, ulong unit)
     {
         ulong fraction = 0;
@@ -119,8 +112,7 @@ internal static partial class GoDuration
         _ => 3_600_000_000_000,
     };
 
-    // Matches a duration in Go's syntax, such as 1h30m. Go accepts three spellings of the unit for microseconds: "us", the micro sign
-    // (U+00B5) followed by "s", and the Greek letter mu (U+03BC) followed by "s".
+    // Go accepts "us", the micro sign (U+00B5) and the Greek letter mu (U+03BC) for microseconds.
     [GeneratedRegex(
         @"\A[-+]?(0|((?<number>[0-9]+(\.[0-9]*)?|\.[0-9]+)(?<unit>ns|us|\u00B5s|\u03BCs|ms|s|m|h))+)\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

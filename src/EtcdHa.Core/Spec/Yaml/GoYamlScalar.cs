@@ -17,7 +17,7 @@ internal sealed class GoYamlScalar
     private readonly int _indent;
     private int _column;
 
-    // Whether the current line of YAML output contains only indentation so far.
+    // Whether the current line has only indentation so far.
     private bool _atLineStart;
 
     private GoYamlScalar(string value, int column, int indent)
@@ -27,7 +27,7 @@ internal sealed class GoYamlScalar
         _indent = indent;
     }
 
-    /// <summary>Returns a string formatted as a YAML scalar, without a trailing line feed.</summary>
+    /// <summary>The result has no trailing line feed.</summary>
     /// <param name="column">The zero-based column of the scalar's first character.</param>
     public static string Format(string value, int column, int indent)
     {
@@ -191,7 +191,7 @@ internal sealed class GoYamlScalar
             Put(rune.ToString());
         }
 
-        // Remove the final line feed of the YAML scalar, because the caller writes its own line ending.
+        // The caller writes its own line ending.
         if (_text[^1] == '\n')
         {
             _text.Length--;

@@ -9,8 +9,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal sealed partial class YamlEditor
 {
-    // The fields that identify an item of a YAML list, in the order in which they are tried. When a list is edited, a new item matches an
-    // old item if both have the same value in one of these fields.
+    // A new list item matches an old one if both have the same value in one of these fields. They are tried in order.
     private static readonly string[] IdentityFields = ["name", "address", "host", "value"];
 
     private readonly List<(int Start, int End, string Text)> _edits = [];
@@ -19,11 +18,9 @@ internal sealed partial class YamlEditor
 
     private YamlEditor(string text) => (_text, _newline) = (text, text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n");
 
-    /// <summary>Edits YAML text so that it has the desired content, and returns the edited text.</summary>
-    /// <param name="text">The YAML text to edit. Its root is a mapping.</param>
-    /// <param name="before">The current content of the text, as a YAML tree. The tree may be normalized. For example, a value may be
-    /// written differently in the tree than in the text, and default values may be missing from the tree.</param>
-    /// <param name="after">The desired content, as a YAML tree that is normalized in the same way as <paramref name="before"/>.</param>
+    /// <param name="text">YAML whose root is a mapping.</param>
+    /// <param name="before">The text's current content. It may be normalized, for example without default values.</param>
+    /// <param name="after">The desired content, normalized in the same way.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
     {
@@ -48,8 +45,7 @@ internal sealed partial class YamlEditor
     private static YamlTreeException Uneditable(YamlTree node)
         => new("the YAML formatting at this position cannot be edited automatically", node.Line, node.Column, null);
 
-    // Tries to give a YAML node its desired content by editing only parts of the node's text. Returns false and changes nothing if the text
-    // of the whole node must be replaced.
+    // Edits only parts of the node's text. Returns false and changes nothing if the whole node must be replaced.
     private bool TryEdit(YamlTree node, YamlTree? before, YamlTree after, bool inFlow)
     {
         if (before is not null && AreEqual(before, after))
@@ -151,8 +147,7 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // Matches the items of a new YAML list ("after") to the items of the old list ("before"). For each new item, returns the index of the
-    // matching old item, or -1 if there is none. Items are never reordered, so the returned indexes other than -1 are in ascending order.
+    // Returns the index of the matching old item for each new item, or -1. Items are never reordered, so the indexes ascend.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =
@@ -188,8 +183,7 @@ internal sealed partial class YamlEditor
         _edits.Add((position, position, previous < 0 ? text + separator : separator + text));
     }
 
-    // Removes entries from a YAML mapping, or items from a YAML list. Comment lines above a removed entry are kept, because they may also
-    // describe the entries that follow.
+    // Comments above a removed entry are kept, because they may also describe the entries that follow.
     private void Remove(YamlTree parent, Child[] children)
     {
         foreach (int i in Enumerable.Range(0, children.Length).Where(i => children[i].IsRemoved))
@@ -218,8 +212,7 @@ internal sealed partial class YamlEditor
             return (line - (_text[..line].EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1), end);
         }
 
-        // Handle removing a YAML key that is on the same line as a list item's dash, as in "- name: x". Move the item's next key up to that
-        // line, so that the dash is still followed by a key.
+        // The key follows a list item's dash, as in "- name: x". Move the next key up, so that the dash is still followed by a key.
         bool canMoveUp = i + 1 < children.Length && !children[i + 1].IsRemoved
             && string.IsNullOrWhiteSpace(_text[end..children[i + 1].Start]);
         return (children[i].Start, canMoveUp ? children[i + 1].Start : end);
@@ -232,8 +225,7 @@ internal sealed partial class YamlEditor
         return dash.Success ? dash.Index + dash.Length - 1 : throw Uneditable(list);
     }
 
-    // Returns the position in the text at which a YAML node ends, not counting trailing whitespace. The parser's own end position is
-    // unsuitable, because it includes the line breaks that follow a block scalar.
+    // The parser's end position includes the line breaks after a block scalar.
     private int EndOf(YamlTree node) => _text.AsSpan(0, node.End).TrimEnd().Length;
 
     private int StartOfLine(int position) => _text.AsSpan(0, position).LastIndexOf('\n') + 1;
@@ -242,7 +234,7 @@ internal sealed partial class YamlEditor
 
     private string LineBreak(Child child) => _newline + new string(' ', child.Start - StartOfLine(child.Start));
 
-    // Returns the YAML text of a mapping entry. If the key is null, returns the YAML text of a list item.
+    // Renders a mapping entry, or a list item if the key is null.
     private string Render(YamlTree parent, Child neighbor, YamlScalar? key, YamlTree value)
         => parent.IsFlow ? Flow(key, value) : string.Join(LineBreak(neighbor), Block(key, value));
 
@@ -270,8 +262,7 @@ internal sealed partial class YamlEditor
     private static string Scalar(YamlScalar scalar, bool inFlow)
         => scalar.IsPlain && !(inFlow && scalar.Value.Any(",:?[]{}".Contains)) ? scalar.Value : YamlText.Quoted(scalar.Value);
 
-    // Converts a YAML list whose items have the fields "name" and "value" to a YAML mapping from each name to its value. Returns null if an
-    // item lacks one of these fields, or if a name is repeated.
+    // Converts a list of names and values to a mapping. Returns null if an item lacks either field, or if a name is repeated.
     private static YamlMap? AsMap(YamlList list)
     {
         (YamlScalar Key, YamlTree Value)[] entries =

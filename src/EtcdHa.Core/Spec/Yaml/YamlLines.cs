@@ -45,8 +45,8 @@ internal sealed class YamlLines
     public void Duration(int column, string key, TimeSpan? value)
         => Text(column, key, value is null ? null : GoDuration.Format(value.Value));
 
-    /// <summary>Writes a YAML field whose value is a list. Writes nothing if the list is null.</summary>
-    /// <param name="items">The list items, already formatted as YAML scalars.</param>
+    /// <summary>Writes nothing if the list is null.</summary>
+    /// <param name="items">Already formatted as YAML scalars.</param>
     public void List(int column, string key, IReadOnlyCollection<string>? items)
     {
         if (items is not null)

@@ -15,9 +15,8 @@ internal sealed class YamlMapReader
     private readonly bool _goYaml;
     private readonly Dictionary<string, YamlTree> _fields = new(StringComparer.Ordinal);
 
-    /// <summary>Creates a reader for a YAML mapping.</summary>
-    /// <param name="goYaml">Whether to read values as kubeadm's YAML parser does. If true, a field without a value counts as absent. Also,
-    /// a string field then rejects text that YAML 1.1 reads as a Boolean or a number, such as <c>yes</c> or <c>0x10</c>.</param>
+    /// <param name="goYaml">Whether to read values as kubeadm does. A field without a value is then absent, and a string field rejects text
+    /// that YAML 1.1 reads as a Boolean or a number, such as <c>yes</c> or <c>0x10</c>.</param>
     public YamlMapReader(string fileName, string what, YamlTree node, IReadOnlyList<string> known, bool goYaml = false)
     {
         (_fileName, _what, _goYaml, Node) = (fileName, what, goYaml, node);
@@ -115,7 +114,6 @@ internal sealed class YamlMapReader
     public YamlMapReader? Map(string name, string what, IReadOnlyList<string> known) =>
         Find(name) is YamlTree node ? Map(node, what, known) : null;
 
-    /// <summary>Returns a reader for a YAML mapping that is nested in the current one.</summary>
     public YamlMapReader Map(YamlTree node, string what, IReadOnlyList<string> known) => new(_fileName, what, node, known, _goYaml);
 
     public IReadOnlyList<YamlTree>? Items(string name) => Find(name) switch
@@ -125,10 +123,7 @@ internal sealed class YamlMapReader
         YamlTree node => throw WrongType(node, FieldName(name), "a list"),
     };
 
-    /// <summary>
-    /// Reads a field that contains a YAML mapping with arbitrary keys and string values. Returns the key-value pairs in the order in which
-    /// they appear in the file.
-    /// </summary>
+    /// <summary>Reads a mapping with arbitrary keys and string values, in file order.</summary>
     public IReadOnlyList<(string Name, string Value)> Pairs(string name, string what)
     {
         YamlTree? node = Find(name);
@@ -147,22 +142,14 @@ internal sealed class YamlMapReader
         return new(map._fields.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => KeyValuePair.Create(f.Key, map.JsonOf(f.Value))));
     }
 
-    /// <summary>
-    /// Returns one reader for each item of a YAML list whose items are mappings. Returns no readers if the list is absent.
-    /// </summary>
+    /// <summary>Returns a reader for each mapping in a list; none if the list is absent.</summary>
     public IEnumerable<YamlMapReader> Maps(string name, string what, IReadOnlyList<string> known) =>
         (Items(name) ?? []).Select(node => Map(node, what, known));
 
-    /// <summary>
-    /// Creates an error that points to a node in the YAML file. The file name, line and column of the node fill the first placeholder of
-    /// the error message.
-    /// </summary>
+    /// <summary>The node's file name, line and column fill the first placeholder of the message.</summary>
     public EtcdTopologyException Error(YamlTree node, EtcdError errorId, params object?[] arguments)
         => Error(null, node, errorId, arguments);
 
-    /// <summary>
-    /// Creates an error that gives the line and column of a node in the YAML file. The given cause becomes the error's inner exception.
-    /// </summary>
     public EtcdTopologyException Error(Exception? cause, YamlTree node, EtcdError errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
 
@@ -187,8 +174,7 @@ internal sealed class YamlMapReader
     private EtcdTopologyException Invalid(string name, string value, string expected)
         => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, expected);
 
-    // Creates an error whose message gives the position in the format file(line,column). Editors and terminals turn that format into a
-    // clickable link.
+    // Editors and terminals turn file(line,column) into a link.
     private static EtcdTopologyException ErrorAt(
         string fileName, int line, int column, Exception? cause, EtcdError errorId, params object?[] arguments)
         => new(cause, errorId, [string.Create(CultureInfo.InvariantCulture, $"{fileName}({line},{column})"), .. arguments])

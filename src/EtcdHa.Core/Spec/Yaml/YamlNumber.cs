@@ -26,9 +26,7 @@ internal static partial class YamlNumber
         return (Float().IsMatch(plain) && IsFinite(plain)) || IsPrefixedInteger(plain);
     }
 
-    // Checks whether a YAML scalar is a hexadecimal (0x), octal (0o) or binary (0b) integer. The value must fit in 64 bits, or in 63 bits
-    // if it has a plus or minus sign. A binary integer may also have its sign after the prefix, as in 0b-101, because the go-yaml library
-    // accepts that form.
+    // The value must fit in 64 bits, or in 63 bits if it has a sign. go-yaml also accepts a sign after the binary prefix, as in 0b-101.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

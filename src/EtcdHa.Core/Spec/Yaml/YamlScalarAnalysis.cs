@@ -11,9 +11,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bool SingleQuotedAllowed, bool BlockAllowed)
 {
-    /// <summary>
-    /// Determines which YAML scalar styles can represent the value. The value must not be inside a flow collection ([…] or {…}).
-    /// </summary>
+    /// <summary>The value must not be inside a flow collection ([…] or {…}).</summary>
     public static YamlScalarAnalysis Of(string value)
     {
         if (value.Length == 0)
@@ -39,10 +37,7 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
             BlockAllowed: !opaque && runes[^1].Value != ' ');
     }
 
-    /// <summary>
-    /// Checks whether a YAML parser would read the text as a string if the text were unquoted. Returns false for text that looks like a
-    /// number (including base 60), a Boolean, null or a timestamp.
-    /// </summary>
+    /// <summary>False if the unquoted text would be read as a number (including base 60), a Boolean, null or a timestamp.</summary>
     public static bool ResolvesToString(string value)
     {
         if (value.Length == 0 || Words.Contains(value))
@@ -125,8 +120,7 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
                 ? int.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture)
                 : 0;
 
-            // Validate the timestamp as Go's time.Parse does: year 0 is a leap year, and a time zone offset may have up to 24 hours and 60
-            // minutes.
+            // As in Go's time.Parse, year 0 is a leap year, and a time zone offset may have up to 24 hours and 60 minutes.
             bool isDate = Part("m") is >= 1 and <= 12 && Part("d") >= 1
                 && Part("d") <= DateTime.DaysInMonth(Part("y") == 0 ? 4 : Part("y"), Part("m"));
             return isDate && Part("h") < 24 && Part("i") < 60 && Part("s") < 60 && Part("zh") <= 24 && Part("zi") <= 60;

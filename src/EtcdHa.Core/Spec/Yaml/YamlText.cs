@@ -10,10 +10,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal static partial class YamlText
 {
-    /// <summary>
-    /// Formats a string as a YAML scalar. The string is left unquoted if every YAML parser would read it back unchanged. Otherwise the
-    /// string is double-quoted.
-    /// </summary>
+    /// <summary>Leaves the string unquoted only if every YAML parser would read it back unchanged.</summary>
     public static string Scalar(string value) =>
         YamlScalarAnalysis.ResolvesToString(value) && YamlScalarAnalysis.Of(value).PlainAllowed && !NotText().IsMatch(value)
             ? value : Quoted(value);

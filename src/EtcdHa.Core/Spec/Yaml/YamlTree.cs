@@ -3,13 +3,13 @@ using YamlDotNet.Core.Events;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>A YAML node with its one-based start line and column.</summary>
+/// <summary>
+/// A YAML node with its one-based start line and column. The other types in this folder read typed fields from these nodes, edit YAML text
+/// in place, and write YAML as kubeadm's Go libraries do.
+/// </summary>
 internal abstract record YamlTree(int Line, int Column)
 {
-    /// <summary>
-    /// The maximum nesting depth of a YAML file. No topology is nested this deeply. The limit prevents a malicious file from overflowing
-    /// the stack.
-    /// </summary>
+    /// <summary>Prevents a malicious file from overflowing the stack. No topology is nested this deeply.</summary>
     private const int MaxDepth = 32;
 
     /// <summary>The index of this node's first character in the YAML source text.</summary>
@@ -59,16 +59,14 @@ internal abstract record YamlTree(int Line, int Column)
         }
         catch (YamlException e)
         {
-            // YAML does not allow tabs for indentation. If a line is indented with a tab, report the error at that line. The YAML parser
-            // would point only to the start of the enclosing mapping.
+            // Report a line that is indented with a tab. The parser would point only to the start of the enclosing mapping.
             int tab = Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t'));
             (long line, long column) = tab < 0 ? (e.Start.Line, e.Start.Column) : (tab + 1, 1);
             throw new YamlTreeException(e.Message, (int)line, (int)column, e);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
-            // The YamlDotNet 18 library throws these general exceptions for some malformed YAML. Report a syntax error at the last position
-            // that the library parsed.
+            // YamlDotNet 18 throws these general exceptions for some malformed YAML.
             Mark place = parser.Current?.End ?? Mark.Empty;
             throw new YamlTreeException(
                 "the YAML cannot be parsed after this position", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
@@ -145,9 +143,8 @@ internal abstract record YamlTree(int Line, int Column)
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // Handle a key that appears twice in a YAML mapping as kubeadm does. If either entry comes from a YAML merge key (<<), the
-                // later entry replaces the earlier entry. If neither entry comes from a merge key, keep both entries, so that the duplicate
-                // key can be reported as an error.
+                // As in kubeadm, a repeated key replaces the earlier entry if either comes from a merge key (<<). Otherwise both are kept,
+                // so that the duplicate can be reported.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {
@@ -165,16 +162,14 @@ internal abstract record YamlTree(int Line, int Column)
         return WithRange(new YamlMap(entries, line, column), start, parser.Consume<MappingEnd>(), entries.LastOrDefault().Value);
     }
 
-    // Records where a YAML list or mapping starts and ends in the source text. A list or mapping in block style ends where its last item
-    // ends. The parser's own end position is not used for block style, because it includes any comments after the last item.
+    // In block style, the parser's end position includes the comments after the last item, so use that item's end.
     private static YamlTree WithRange(YamlTree node, ParsingEvent start, ParsingEvent end, YamlTree? last)
     {
         bool isFlow = start is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow };
         return node with { Start = (int)start.Start.Index, End = isFlow ? (int)end.Start.Index + 1 : last?.End ?? 0, IsFlow = isFlow };
     }
 
-    // Returns the entries that a YAML merge key (<<) adds to a mapping. If several merged mappings contain the same key, the value from the
-    // first mapping takes precedence.
+    // Returns the entries that a merge key (<<) adds. If several merged mappings have the same key, the first one wins.
     private static IEnumerable<(YamlScalar Key, YamlTree Value)> Merged(YamlTree value)
         => (value is YamlList list ? list.Items.Reverse() : [value]).SelectMany(item => item is YamlMap map ? map.Entries
             : throw new YamlTreeException("the value of a YAML merge key (<<) must be a mapping", item.Line, item.Column, null));

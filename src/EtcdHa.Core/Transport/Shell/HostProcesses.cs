@@ -6,10 +6,7 @@ namespace EtcdHa.Core.Transport.Shell;
 /// </summary>
 internal static class HostProcesses
 {
-    /// <summary>
-    /// Defines the shell function <c>uid PID</c>, which prints the real user ID of a process. That ID identifies the user who started the
-    /// process, even if the process later gains root privileges.
-    /// </summary>
+    /// <c>uid PID</c> prints the real user ID, which names the user who started the process even if it has gained root since.
     public const string UidFunction = """
         uid() {
             { while read -r name id others; do [ "$name" != Uid: ] || { echo "$id"; break; }; done < "/proc/$1/status"; } 2>/dev/null || :
@@ -17,12 +14,9 @@ internal static class HostProcesses
 
         """;
 
-    /// <summary>
-    /// Defines the shell function <c>marked</c>, which prints the ID of each process whose command line contains one of the given words.
-    /// Only processes of root or of the SSH login user are included.
-    /// </summary>
-    /// <param name="markers">The words to search for. They may contain only letters, digits and hyphens. In the grep pattern, the first
-    /// character of each word is put in brackets, so that grep does not match its own command line.</param>
+    /// <c>marked</c> prints the ID of each process of root or the SSH user whose command line contains one of the markers. The brackets in
+    /// the pattern keep grep from matching its own command line.
+    /// <param name="markers">Only letters, digits and hyphens.</param>
     public static string MarkedFunction(IEnumerable<string> markers) => UidFunction + $$"""
         marked() {
             user=${SUDO_UID:-$(uid self)}

@@ -3,10 +3,7 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Quoting and helper snippets for a POSIX shell. All shell quoting goes through this class.</summary>
 internal static class PosixShell
 {
-    /// <summary>
-    /// Shell code that sets the variable <c>$newline</c> to a line feed. Shell functions use the variable to split text into lines without
-    /// starting an external program.
-    /// </summary>
+    /// <summary>Sets <c>$newline</c> to a line feed, with which shell functions split lines without starting a program.</summary>
     public const string Newline = "newline='\n'\n";
 
     /// <summary>
@@ -30,15 +27,12 @@ internal static class PosixShell
             : "'" + value.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
     }
 
-    /// <summary>Builds a command line by quoting each value and joining the words with spaces.</summary>
     public static string Join(params IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
     /// <summary>
-    /// Returns shell <c>trap</c> statements that run a cleanup command when a script exits, even if a signal ends the script. Further
-    /// signals are ignored during the cleanup, because a script under sudo receives each signal more than once: directly, and forwarded by
-    /// sudo.
+    /// Returns traps that run a cleanup command at exit, also after a signal. The exit code is then 128 plus the signal's number. The
+    /// cleanup ignores further signals, because a script under sudo receives each one both directly and from sudo.
     /// </summary>
-    /// <returns>The <c>trap</c> statements. If a signal ends the script, they set the exit code to 128 plus the signal number.</returns>
     public static string AtExit(string command)
     {
         const string deaf = "trap \"\" HUP INT PIPE TERM; ";
@@ -46,8 +40,7 @@ internal static class PosixShell
             + $"trap '{deaf}exit 129' HUP; trap '{deaf}exit 130' INT; trap '{deaf}exit 141' PIPE; trap '{deaf}exit 143' TERM";
     }
 
-    // Checks whether a character can be used in a shell word without quoting. Some characters look harmless but are excluded on purpose:
-    // '~' (home directory), '=' (assignment; zsh also expands =word), braces (brace expansion) and wildcards.
+    // Some characters only look harmless: '~' (home directory), '=' (assignment; zsh also expands =word), braces and wildcards.
     private static bool IsSafe(char c) =>
         char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-' or ':' or ',' or '@' or '%' or '+';
 }

@@ -2,17 +2,13 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>The output of a shell script that EtcdHa ran on a host. Each line has the form <c>name|field|field…</c>.</summary>
+/// <summary>The output of a script on a host. Each line has the form <c>name|field|field…</c>.</summary>
 /// <param name="Text">The complete output, which may include lines from other scripts. The output contains no secrets.</param>
 internal record RemoteAnswer(string Host, string Text)
 {
-    /// <summary>
-    /// The character that separates the fields in a line of script output. The fields can safely hold Unix user and group names, because
-    /// those names never contain this character.
-    /// </summary>
+    /// <summary>Unix user and group names never contain this character, so fields can hold them.</summary>
     public const char Separator = '|';
 
-    /// <summary>Returns the value of every output line of the form <c>name|value</c> that has the given name.</summary>
     public string[] Values(string name)
     {
         string start = name + Separator;
@@ -31,19 +27,14 @@ internal record RemoteAnswer(string Host, string Text)
         return [.. values];
     }
 
-    /// <summary>
-    /// Returns the value of the first output line of the form <c>name|value</c> that has the given name; null if there is no such line.
-    /// </summary>
+    /// <summary>The first value; null if no line has this name.</summary>
     public string? Value(string name) => Values(name).FirstOrDefault();
 
-    /// <summary>
-    /// Returns the fields of every output line of the form <c>name|field|field…</c> that has the given name and number of fields. The last
-    /// field may itself contain '|'.
-    /// </summary>
+    /// <summary>The fields of each line that has this name and this number of fields. The last field may itself contain '|'.</summary>
     public IEnumerable<string[]> Rows(string name, int count)
         => Values(name).Select(v => v.Split(Separator, count)).Where(f => f.Length == count);
 
-    /// <summary>Creates the exception to throw if the output of a script on the host cannot be parsed.</summary>
+    /// <summary>The error for output that cannot be parsed.</summary>
     public EtcdHostException Unreadable()
         => new(EtcdError.HostResponseInvalid, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
 }

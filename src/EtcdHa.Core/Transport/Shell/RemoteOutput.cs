@@ -5,32 +5,28 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <param name="Output">The script's raw standard output.</param>
 internal sealed record RemoteOutput(string Host, string Step, int ExitCode, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
-    // The exit code of a script that cannot rename a file into place, because its temporary directory and the destination directory are on
-    // different file systems. The script prints the destination directory.
+    // The exit code if a file cannot be renamed into place from another file system. The script prints the destination directory.
     private const int OtherFileSystem = 75;
 
-    /// <summary>Standard output as text, decoded by <see cref="RemoteText.Decode"/>.</summary>
     public string Text => RemoteText.Decode(Output.Span);
 
-    /// <summary>The script's standard output, parsed as lines of the form <c>name|value</c>.</summary>
     public RemoteAnswer Answer => new(Host, Text);
 
     public string ErrorText => RemoteText.Decode(ErrorOutput.Span);
 
     private string LastErrorLines => RemoteText.LastLines(ErrorOutput.Span);
 
-    /// <summary>Throws if the exit code is not 0.</summary>
     /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>, with the last lines of standard error.</exception>
     public RemoteOutput ThrowIfFailed() => ExitCode == 0
         ? this
         : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastErrorLines) { Subject = Host };
 
     /// <summary>Throws if a script that writes files did not complete.</summary>
-    /// <exception cref="EtcdHostException">The error is <c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c> or <c>HostFileSystemMismatch</c>
-    /// if the cause of the failure is recognized. If the cause is not recognized, the error is <c>RemoteCommandFailed</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>, or
+    /// <c>RemoteCommandFailed</c> for any other cause.</exception>
     public void ThrowIfNotWritten()
     {
-        // Searching the script's error output for English text is reliable, because all scripts run with LC_ALL=C.
+        // English text is reliable here, because all scripts run with LC_ALL=C.
         bool ErrorContains(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
             : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch

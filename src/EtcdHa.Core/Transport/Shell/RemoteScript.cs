@@ -13,10 +13,7 @@ internal sealed record RemoteScript(string Step, string Text)
     /// <summary>Whether the script runs as root: directly for a root login, otherwise through sudo (<see cref="RemoteSudo"/>).</summary>
     public bool AsRoot { get; init; }
 
-    /// <summary>
-    /// The data to send to the script. Each call of the shell function <c>input</c> in the script prints the next item. The items may be
-    /// secrets.
-    /// </summary>
+    /// <summary>The items that the shell function <c>input</c> prints, one per call. They may be secrets.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
@@ -25,19 +22,15 @@ internal sealed record RemoteScript(string Step, string Text)
     /// </summary>
     public RemoteStream? Stream { get; init; }
 
-    /// <summary>The script's timeout, measured from sending the script to the host until the last byte of its output arrives.</summary>
+    /// <summary>Counts from sending the script until the last byte of its output arrives.</summary>
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>
-    /// A cleanup script that runs if the caller cancels the main script; empty for no cleanup. The cleanup script does not run if the main
-    /// script times out. To keep cancellation fast, the cleanup script is sent together with the signals that stop the main script. It may
-    /// therefore start before the main script has exited.
+    /// A cleanup script for a cancellation, but not for a timeout; empty for none. For speed it is sent with the signals that stop the main
+    /// script, so it may start before that script has exited.
     /// </summary>
     public string OnCancelled { get; init; } = "";
 
-    /// <summary>
-    /// Returns only the script's purpose (<see cref="Step"/>), because the script text and the inputs may contain secrets that must not be
-    /// logged.
-    /// </summary>
+    /// <summary>Only <see cref="Step"/>, because the text and the inputs may contain secrets.</summary>
     public override string ToString() => Step;
 }

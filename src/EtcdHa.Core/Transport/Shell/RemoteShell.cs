@@ -4,13 +4,13 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// Runs scripts on a host as the SSH user or as root. The scripts work with any login shell, and text that the login shell prints does not
-/// affect their output.
+/// Runs scripts on a host as the SSH user or as root. Any login shell works, and text that it prints does not affect the output. The rest
+/// of this folder has the scripts' wire format, sudo, quoting, and the parsing of their output.
 /// </summary>
-/// <param name="transport">The open SSH connection. This class does not dispose of it.</param>
-/// <param name="sudo">The sudo settings for scripts that run as root. If null, <c>sudo -n</c> is used, unless the SSH user is root.</param>
-/// <param name="markerSource">A function that creates a unique marker of letters and digits for each script. The marker identifies the
-/// script's process and delimits the script's output. If null, each marker is made from 128 random bits.</param>
+/// <param name="transport">This class does not dispose of it.</param>
+/// <param name="sudo">If null, <c>sudo -n</c> is used unless the SSH user is root.</param>
+/// <param name="markerSource">Creates each script's marker: a unique word of letters and digits that identifies its process and delimits
+/// its output. If null, a marker has 128 random bits.</param>
 internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSudo? sudo = null, Func<string>? markerSource = null)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(700);
@@ -24,24 +24,18 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     public string Host => host;
 
-    /// <summary>
-    /// Identifies the scripts that may still be running on the host because the SSH connection was lost before they finished. Each entry is
-    /// a script's marker: a unique word in the script's process arguments.
-    /// </summary>
+    /// <summary>The markers of the scripts that may still be running because the connection was lost before they finished.</summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
-    /// <summary>Runs a script on the host.</summary>
-    /// <param name="cancellationToken">When this token is cancelled, the script is stopped with SIGTERM within 2 seconds. Pass no token if
-    /// the script must not be interrupted.</param>
-    /// <returns>The script's exit code and output. A non-zero exit code does not cause an exception.</returns>
-    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>: the script timed out.</exception>
-    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the connection was lost, so the result of the script is
-    /// unknown.</exception>
-    /// <exception cref="EtcdSudoException">sudo failed, so the script did not run. The error is <c>SudoPasswordRequired</c>,
-    /// <c>SudoPasswordIncorrect</c>, <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>, <c>SudoNotAllowed</c>, <c>SudoDisabled</c>,
-    /// <c>SudoNotFound</c> or <c>SudoFailed</c>.</exception>
-    /// <exception cref="EtcdHostException">The host has no usable shell (<c>RemoteShellUnavailable</c>), a required program is missing
-    /// (<c>RemoteToolNotFound</c>), or the script was killed (<c>RemoteScriptKilled</c>).</exception>
+    /// <summary>A non-zero exit code does not throw.</summary>
+    /// <param name="cancellationToken">Stops the script with SIGTERM within 2 seconds. Pass no token if the script must not be
+    /// interrupted.</param>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
+    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the script's result is unknown.</exception>
+    /// <exception cref="EtcdSudoException">The script did not run: <c>SudoPasswordRequired</c>, <c>SudoPasswordIncorrect</c>,
+    /// <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>, <c>SudoNotAllowed</c>, <c>SudoDisabled</c>, <c>SudoNotFound</c>,
+    /// <c>SudoFailed</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolNotFound</c>, <c>RemoteScriptKilled</c>.</exception>
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
@@ -52,8 +46,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         timeout.CancelAfter(script.Timeout);
         StreamTransfer? transfer = script.Stream is { } stream ? new(stream, timeout, script.Timeout) : null;
 
-        // On cancellation or timeout, stop the remote script and close the SSH channel in parallel. A cmdlet must end within 2 seconds of
-        // Ctrl+C, and doing these two things in sequence could take longer.
+        // Stop the script and close the channel in parallel, because a cmdlet must end within 2 seconds of Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
@@ -63,8 +56,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, transfer, timeout.Token));
 
-            // Do not reuse the root shell if its last script was cancelled or timed out. The signal that is sent to stop that script could
-            // also kill the shell's next script.
+            // Do not reuse a shell after a cancellation or a timeout. The signal for that script could kill the next one.
             if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
@@ -102,10 +94,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
     }
 
-    /// <summary>
-    /// Stops the scripts that an earlier SSH connection left running on this host. Waits a few seconds for those scripts to clean up and
-    /// exit.
-    /// </summary>
+    /// <summary>Stops the scripts that an earlier connection left running, and waits a few seconds for them to clean up and exit.</summary>
     internal Task EndAsync(IEnumerable<string> markers, CancellationToken cancellationToken)
     {
         RemoteScript script = new("stop", RemoteShellProtocol.StopScript(markers, wait: true)) { AsRoot = CanStopAsRoot };
@@ -116,13 +105,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Whether sudo may be used to stop a remote script that runs as root. If sudo needs a password, the value is false until sudo has
-    // accepted that password once. This avoids sending a wrong password to the host a second time.
+    // A password is used to stop a script only after sudo has accepted it, so that a wrong one is never sent twice.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Sends a stop signal to the given remote scripts, if the SSH connection still works. The method waits only briefly, because a cmdlet
-    // must end within 2 seconds of Ctrl+C. If sending takes longer, for example because sudo is checking the password, it continues in the
-    // background.
+    // Waits only briefly, because a cmdlet must end within 2 seconds of Ctrl+C. If sending the signal takes longer, for example while sudo
+    // checks the password, it continues in the background.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);
@@ -156,7 +143,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
         finally
         {
-            // Clear the buffer, because the script's inputs may be private keys.
+            // The script's inputs may be private keys.
             Array.Clear(lines);
             Array.Clear(password ?? []);
         }

@@ -12,45 +12,38 @@ namespace EtcdHa.Core.Transport.Shell;
 internal static class RemoteShellProtocol
 {
     /// <summary>
-    /// The exit code if the host's shell has no built-in printf. Such a shell is refused, because an external printf program would expose
-    /// its arguments in the process list.
+    /// The exit code if the shell has no built-in printf. An external one would expose its arguments in the process list.
     /// </summary>
     public const int UnsupportedShell = 121;
 
-    /// <summary>
-    /// Under sudo, EtcdHa's remote shell opens the SSH session's standard input through /proc. The shell prints this error message if that
-    /// fails.
-    /// </summary>
+    /// <summary>The message if the shell under sudo cannot open the session's standard input through /proc.</summary>
     public const string ProcInputUnavailable = "no input through /proc";
 
     /// <summary>The exit code if the login user is not root and sudo is disabled.</summary>
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The last word of the custom password prompt that EtcdHa passes to sudo. If the password is wrong, sudo prints the prompt a second
-    /// time, so EtcdHa watches for the prompt to detect a wrong password. The full prompt ends with a newline, so that EtcdHa receives it
-    /// immediately as a complete line.
+    /// The end of the password prompt that sudo is given. A second prompt means that the password is wrong. The full prompt ends with a
+    /// newline, so that it arrives immediately as a complete line.
     /// </summary>
     public const string Prompt = " asks";
 
-    // The shell command that reads the first line of standard input, decodes it from base64, and runs it as a script. The shell's `read`
-    // consumes a pipe one byte at a time, so the remaining input lines stay available to that script.
+    // Decodes and runs the first line of standard input. `read` consumes a pipe one byte at a time, so the other lines remain for that
+    // script.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The shell command that sudo runs as root to start a script. The command connects the script directly to the SSH session's stdin,
-    // stdout and stderr, so that this data does not pass through sudo. The data may contain private keys, which sudo could write to its log
-    // (see log_input and log_output in sudoers(5)). To make the direct connection possible, the shell that called sudo keeps the three
-    // streams open as descriptors 3, 4 and 5. This command opens those descriptors through /proc.
+    // What sudo runs as root. The data may contain private keys, which sudo could log (log_input and log_output in sudoers(5)), so it must
+    // bypass sudo. The shell that called sudo keeps the session's streams open as descriptors 3, 4 and 5, and this command opens them
+    // through /proc.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // A shell loop that lets one root shell run several scripts. Each script runs in its own process, with the script's unique ID as an
-    // argument. If a script leaves some of its input lines unread, the loop discards those lines instead of executing them. The loop exits
-    // if it receives an incomplete script. The loop accepts scripts for only five seconds, counted from the arrival of the first script. If
-    // a script arrives later, the loop exits without running that script.
+    // Lets one root shell run several scripts, each in its own process with its marker as an argument. Input lines that a script leaves
+    // unread are discarded, not executed. The loop exits on an incomplete script, and without running a script that arrives five seconds or
+    // more after the first.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r marker; do
@@ -64,11 +57,9 @@ internal static class RemoteShellProtocol
         """;
 
     /// <summary>
-    /// Returns the SSH command line that runs a script. The script itself is sent on standard input. The command line contains the script's
-    /// unique ID (<paramref name="marker"/>), so that <see cref="StopScript"/> can find the script's process. The command line must work in
-    /// sh, bash, zsh, fish and csh. It therefore uses single quotes and has no backslash, newline or exclamation mark. If the SSH user is
-    /// root, sudo is not called and need not be installed. If sudo needs a password, sudo is called by the wrapper script
-    /// <see cref="SudoFrame"/> instead of by this command line.
+    /// Returns the command line that runs a script from standard input. It contains the marker, so that <see cref="StopScript"/> can find
+    /// the process. It must work in sh, bash, zsh, fish and csh, so it uses single quotes and no backslash, newline or exclamation mark. A
+    /// root login needs no sudo. If sudo needs a password, <see cref="SudoFrame"/> calls it instead.
     /// </summary>
     /// <param name="sudo">How to become root; null to run as the login user.</param>
     public static string Command(RemoteSudo? sudo, string marker)
@@ -80,15 +71,9 @@ internal static class RemoteShellProtocol
                 + $"{ReadFrame} {Enter} {marker}";
     }
 
-    /// <summary>
-    /// Returns a shell script that terminates the given EtcdHa scripts on the host. Each EtcdHa script is found by the unique ID (marker)
-    /// in its command line. Its process group gets SIGTERM, followed by SIGKILL ten seconds later. If an EtcdHa script ignores SIGTERM, it
-    /// does not get SIGKILL, because such a script is in a critical section and will exit by itself.
-    /// </summary>
-    /// <remarks>
-    /// The SSH protocol has its own way to send signals, but sshd does not deliver those signals to processes that run as root under sudo.
-    /// Before OpenSSH 9.8, sshd does not deliver them in sessions that logged in as root either.
-    /// </remarks>
+    /// <summary>Returns a script that sends SIGTERM to the process groups of the marked scripts, and SIGKILL ten seconds later. A script
+    /// that ignores SIGTERM is in a critical section and exits by itself, so it gets no SIGKILL.</summary>
+    /// <remarks>sshd does not deliver SSH's own signals to processes under sudo, nor before OpenSSH 9.8 to those of a root login.</remarks>
     /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
         groups() {
@@ -112,24 +97,19 @@ internal static class RemoteShellProtocol
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>Encodes a script and its inputs as base64 lines for the standard input of an SSH command.</summary>
-    /// <param name="marker">A random word of letters and digits that identifies this execution of the script.</param>
-    /// <param name="passwordLine">The sudo password with a trailing newline; null if no password is needed.</param>
-    /// <returns>The base64 lines. They contain the wrapper script (<see cref="Frame"/>), then the script itself, and then each of the
-    /// script's inputs. If a sudo password is needed, two extra lines come first. They contain the script that calls sudo
-    /// (<see cref="SudoFrame"/>) and the password.</returns>
+    /// <summary>
+    /// Returns the base64 lines for standard input: <see cref="Frame"/>, the script, and its inputs. With a password,
+    /// <see cref="SudoFrame"/> and the password come first.
+    /// </summary>
+    /// <param name="passwordLine">The sudo password with a trailing newline; null if none is needed.</param>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
         ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
         return Lines([.. sudo, .. Parts(script, marker)]);
     }
 
-    /// <summary>
-    /// Encodes a script as input for a root shell that runs several scripts in a row (<see cref="RootShell"/>). A line with the script's
-    /// unique ID (marker) is added before and after the script.
-    /// </summary>
-    /// <param name="isFirst">Whether this is the first script for that shell. If so, the result starts with the code of the shell loop that
-    /// reads and runs the scripts.</param>
+    /// <summary>Encodes a script for a <see cref="RootShell"/>, between two lines with its marker.</summary>
+    /// <param name="isFirst">Whether the shell is new, so that the code of its loop must come first.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
         byte[] opening = isFirst ? Lines([Encoding.UTF8.GetBytes(Turns)]) : [];
@@ -151,8 +131,7 @@ internal static class RemoteShellProtocol
         return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
     }
 
-    // Encodes each of the given byte sequences as one base64 line. The bytes may contain a private key, so all lines are written directly
-    // into a single buffer, without temporary copies. After the caller clears that buffer, no encoded copy of the key remains in memory.
+    // The parts may contain a private key, so they are encoded directly into one buffer. Clearing it leaves no encoded copy in memory.
     private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
     {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -165,16 +144,10 @@ internal static class RemoteShellProtocol
         return lines;
     }
 
-    /// <summary>
-    /// Returns whether a remote script has started, which means that sudo and the shell allowed it to run. The evidence is the start marker
-    /// in the script's output.
-    /// </summary>
+    /// <summary>Whether sudo and the shell allowed the script to run.</summary>
     public static bool HasStarted(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
-    /// <summary>
-    /// Extracts a remote script's output from the stdout or stderr of its SSH command. The script's output is enclosed between a start
-    /// marker line and an end marker line.
-    /// </summary>
+    /// <summary>Extracts a script's output from between the markers in stdout or stderr.</summary>
     /// <param name="content">The bytes between the two markers, or everything after the start marker if the end marker is missing.</param>
     /// <returns>The exit code that follows the end marker; null if the end marker is missing.</returns>
     public static int? Decode(ReadOnlySpan<byte> stream, string marker, out ReadOnlySpan<byte> content)
@@ -203,12 +176,10 @@ internal static class RemoteShellProtocol
     /// <summary>Returns the line that precedes a script's output.</summary>
     public static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
-    // Returns a wrapper script that reads EtcdHa's actual script from standard input and runs it on the host.
-    // The wrapper moves standard input to descriptor 3, so that programs in the script cannot consume the remaining input lines.
-    // The script runs in a subshell, so `exit`, a syntax error or `set -e` ends only the script and not the wrapper.
-    // The script arrives as one long line, and the shell's `read` command is slow on long lines. The wrapper therefore uses dd to read the
-    // part of the line that has already arrived, and uses `read` only for the remainder. Short scripts are read without dd, because dd in
-    // old versions of uutils coreutils reads too many bytes if the block size is below 8 KiB.
+    // The wrapper that reads a script from standard input and runs it. Standard input moves to descriptor 3, so that the script's programs
+    // cannot consume the remaining lines. The subshell keeps `exit`, a syntax error or `set -e` from ending the wrapper. `read` is slow on
+    // a long line, so dd reads the part that has already arrived. A short script is read without dd, because dd in old uutils coreutils
+    // reads too much if the block size is below 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -233,12 +204,10 @@ internal static class RemoteShellProtocol
         exit 0
         """.ReplaceLineEndings("\n");
 
-    // Returns a wrapper script that runs EtcdHa's actual script as root, for hosts on which sudo needs a password.
-    // sudo reads the password from a separate pipe. The password therefore never reaches the actual script, even if sudo does not prompt.
-    // If the password is wrong, sudo prompts again, and the wrapper kills sudo. An unprivileged user is allowed to kill sudo while sudo
-    // waits for a password. The wrapper does not simply close the password pipe, because pam_faillock would count that as a second failed
-    // login.
-    // The wrapper forwards sudo's own messages only if the actual script never started. This keeps them out of the script's output.
+    // The wrapper that calls sudo with a password. The password has its own pipe, so it never reaches the script, even if sudo does not
+    // prompt. If sudo prompts again, the wrapper kills it, which an unprivileged user may do while sudo waits for a password. Closing the
+    // pipe instead would make pam_faillock count a second failed login. sudo's own messages are forwarded only if the script never started,
+    // which keeps them out of its output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH
@@ -272,7 +241,7 @@ internal static class RemoteShellProtocol
         exit 1
         """.ReplaceLineEndings("\n");
 
-    // Returns the size, in bytes, of the base64 line that encodes data of the given length, including the newline.
+    // Includes the newline.
     private static int EncodedLength(int length) => (length + 2) / 3 * 4 + 1;
 
     private static int WriteLine(ReadOnlySpan<byte> content, byte[] lines, int offset)

@@ -4,8 +4,8 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>The sudo settings of one host, and whether sudo has worked on that host so far.</summary>
-/// <param name="password">The sudo password; null if there is none. The plain text is copied only into the buffer that is sent to sudo.
-/// That buffer is overwritten with zeros afterwards.</param>
+/// <param name="password">Null if there is none. The plain text is copied only into the buffer for sudo, which is cleared
+/// afterwards.</param>
 internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureString? password = null)
 {
     // sudo's limit for a password (SUDO_CONV_REPL_MAX), including the terminator.
@@ -18,10 +18,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     /// <summary>Whether the password is sent to sudo. It is sent on sudo's standard input, at most once per command.</summary>
     public bool SendsPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
-    /// <summary>
-    /// Whether the most recent sudo call on this host succeeded, which shows that the sudo password is correct. If true, EtcdHa can safely
-    /// use sudo again to stop a script that is running as root.
-    /// </summary>
+    /// <summary>Whether the latest sudo call succeeded. The password is then correct, and safe to use for stopping a script.</summary>
     internal bool IsVerified
     {
         get => _isVerified;
@@ -54,9 +51,8 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         }
     }
 
-    /// <summary>Returns the sudo password in the form that sudo reads: UTF-8 with a trailing newline.</summary>
-    /// <returns>A buffer with the password. The caller must overwrite the buffer with zeros after use.</returns>
-    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>: no sudo password was given.</exception>
+    /// <summary>Returns the password as UTF-8 with a trailing newline. The caller must clear the buffer after use.</summary>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>.</exception>
     internal byte[] PasswordLine(string host)
     {
         if (password is null)

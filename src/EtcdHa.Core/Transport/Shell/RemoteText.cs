@@ -9,7 +9,6 @@ internal static class RemoteText
     private const int MaximumLines = 5;
     private const int MaximumCharacters = 800;
 
-    /// <summary>Decodes a host's UTF-8 output and sanitizes it with <see cref="TerminalText"/>.</summary>
     public static string Decode(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
 
     /// <summary>Returns the last non-empty lines of a remote command's output, joined by <c>"; "</c>.</summary>
@@ -21,9 +20,7 @@ internal static class RemoteText
         return text.Length == 0 ? "no message" : text.Length <= MaximumCharacters ? text : "…" + text[^MaximumCharacters..];
     }
 
-    /// <summary>
-    /// Removes duplicate lines, and returns the last <paramref name="most"/> lines joined by semicolons; empty if there are no lines.
-    /// </summary>
+    /// <summary>Returns the last distinct lines, joined by semicolons; empty if there are none.</summary>
     public static string LastDistinct(IEnumerable<string> lines, int most)
     {
         string[] last = [.. lines.Reverse().Distinct(StringComparer.Ordinal).Take(most).Reverse()];

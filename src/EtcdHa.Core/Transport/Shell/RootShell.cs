@@ -4,19 +4,16 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A root shell that stays open on a host to run several scripts. Reusing the shell saves time, because most scripts take less time than
-/// starting an SSH channel, a login shell and sudo. The shell exits when it has been idle for one second, or when a script is cancelled.
-/// The shell accepts new scripts only in the first five seconds after it starts.
+/// A root shell that stays open for several scripts, because most take less time than starting a channel, a login shell and sudo. It
+/// accepts scripts for five seconds, and exits after one idle second or a cancellation.
 /// </summary>
-/// <param name="marker">A unique string that identifies the shell's first script. The same string identifies the shell's process on the
-/// host.</param>
+/// <param name="marker">The marker of the first script, which also identifies the shell's process.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The CancellationTokenSource has no timer or wait handle to dispose of.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // How long after its start a root shell may be reused for another script. The shell itself rejects new scripts five seconds after its
-    // start. This value is one second lower, because the shell measures time only in whole seconds.
+    // One second below the shell's own limit, because the shell measures only whole seconds.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -28,14 +25,12 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether EtcdHa closed this root shell because the complete output of the shell's first script did not arrive within one second. This
-    /// can happen if the SSH user's login shell discards standard error, or buffers all output until the SSH command exits.
+    /// Whether the shell was closed because its first script's output was incomplete after one second. That can happen if the login shell
+    /// discards standard error, or buffers all output until the command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 
-    /// <summary>
-    /// Runs a script in this root shell, like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.
-    /// </summary>
+    /// <summary>Like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.</summary>
     /// <returns>Null if the shell had already ended and the script did not run. Never null for the first script.</returns>
     public async Task<SshExecResult?> RunAsync(RemoteScript script, string scriptMarker, CancellationToken cancellationToken)
     {
@@ -48,12 +43,12 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
         finally
         {
-            // Clear the buffer, because the script's inputs may be private keys.
+            // The script's inputs may be private keys.
             Array.Clear(lines);
         }
     }
 
-    /// <summary>Closes this root shell on the host. A script that is still running is allowed to finish.</summary>
+    /// <summary>A script that is still running is allowed to finish.</summary>
     public void End() => _dialogue.End();
 
     private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)

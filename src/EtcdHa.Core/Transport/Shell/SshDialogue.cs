@@ -14,19 +14,16 @@ internal sealed class SshDialogue
     private Func<ReadOnlyMemory<byte>>? _moreInput;
     private bool _isEnded;
 
-    /// <summary>
-    /// Creates an <see cref="SshDialogue"/> that sends the given bytes to a remote command's standard input, and then closes that input.
-    /// </summary>
+    /// <summary>Returns a dialogue that sends the input and then closes standard input.</summary>
     /// <param name="moreInput">Returns the bytes that follow <paramref name="input"/>, and no bytes at the end.</param>
     /// <param name="sink">Takes most of the standard output while the command runs.</param>
     public static SshDialogue Of(ReadOnlyMemory<byte> input, Func<ReadOnlyMemory<byte>>? moreInput = null, OutputSink? sink = null)
         => new() { _question = input, _moreInput = moreInput, _turn = new([], sink), _isEnded = true };
 
-    /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
-    /// <param name="lastWord">The marker that the remote command prints after its response. The response is complete when the marker has
-    /// appeared on both stdout and stderr.</param>
-    /// <returns>A task that completes when the whole response has arrived. If the remote command exits before it has responded, the task
-    /// never completes. If the command's standard input is already closed, this method sends nothing and returns null.</returns>
+    /// <summary>Sends the next request, and discards the output of earlier ones.</summary>
+    /// <param name="lastWord">The response is complete when this has appeared on both stdout and stderr.</param>
+    /// <returns>A task for the whole response, which never completes if the command exits first. Null if standard input is already closed;
+    /// nothing is then sent.</returns>
     public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)
@@ -52,10 +49,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>
-    /// Blocks until there is more data to send to the remote command's standard input, and returns that data. Returns null after the input
-    /// has been closed.
-    /// </summary>
+    /// <summary>Blocks until there is more input for the command. Returns null after the input has been closed.</summary>
     public ReadOnlyMemory<byte>? NextInput()
     {
         lock (_lock)
@@ -76,7 +70,6 @@ internal sealed class SshDialogue
         return _moreInput?.Invoke() is { IsEmpty: false } more ? more : (ReadOnlyMemory<byte>?)null;
     }
 
-    /// <summary>Stores bytes that the remote command wrote to its standard output or standard error.</summary>
     /// <returns>The number of bytes that are stored for that stream since the last call of <see cref="Send"/>.</returns>
     public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
@@ -86,9 +79,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>
-    /// Returns the remote command's result: the given exit status or signal, and the output since the last call of <see cref="Send"/>.
-    /// </summary>
+    /// <summary>The result has the output since the last <see cref="Send"/>.</summary>
     public SshExecResult Result(int? exitStatus, string? exitSignal)
     {
         lock (_lock)

@@ -24,7 +24,6 @@ internal sealed class StreamTransfer(RemoteStream stream, CancellationTokenSourc
         return stream.Write is null ? output : output with { Output = default };
     }
 
-    /// <summary>Throws the exception of a failed callback.</summary>
     public void ThrowIfFailed() => _failure?.Throw();
 
     /// <summary>Waits for a running callback and prevents further ones, so that the caller can close or reuse its file.</summary>

@@ -5,8 +5,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Determines why sudo refused to run a command, from its messages under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
 internal static class SudoRefusal
 {
-    // Maps sudo's error messages to error IDs. The first match wins, so the order matters: sudo also prints a password message when the
-    // terminal is missing or the account is locked. The terminal and account entries therefore come before the password entries.
+    // The first match wins. sudo also prints a password message when the terminal is missing or the account is locked, so those entries
+    // come first.
     private static readonly (string Message, EtcdError? Id)[] Refusals =
     [
         ("account is locked", EtcdError.SudoAccountRejected),
@@ -29,8 +29,7 @@ internal static class SudoRefusal
         ("I'm afraid I can't do that", EtcdError.SudoNotAllowed),
     ];
 
-    /// <summary>Determines from a failed command's standard error whether sudo refused to run the command.</summary>
-    /// <returns>An exception that explains why sudo refused; null if sudo did not cause the failure.</returns>
+    /// <summary>Null if sudo did not cause the failure.</summary>
     public static EtcdSudoException? Recognize(ReadOnlySpan<byte> errorOutput, string host, string marker)
     {
         string prompt = marker + RemoteShellProtocol.Prompt;
@@ -52,8 +51,7 @@ internal static class SudoRefusal
                 : null;
     }
 
-    // Checks whether a line of shell output says that sudo is not installed, such as "sh: 1: exec: sudo: not found" or "sudo: command not
-    // found".
+    // For example "sh: 1: exec: sudo: not found" or "sudo: command not found".
     private static bool IsMissing(string line) =>
         line.TrimEnd().EndsWith("sudo: not found", StringComparison.Ordinal)
         || line.TrimEnd().EndsWith("sudo: command not found", StringComparison.Ordinal)

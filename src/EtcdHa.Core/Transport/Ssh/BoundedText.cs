@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Transport.Ssh;
 /// </summary>
 internal static class BoundedText
 {
-    /// <summary>Reads all text from a reader. Returns null if the text is longer than <paramref name="most"/> characters.</summary>
+    /// <summary>Null if the text is longer than <paramref name="most"/> characters.</summary>
     public static string? Read(TextReader reader, int most)
     {
         StringBuilder text = new();

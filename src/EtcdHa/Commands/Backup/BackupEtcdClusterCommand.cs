@@ -6,7 +6,7 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates a verified backup of a running cluster: a snapshot and the configuration that a restore needs.</summary>
+/// <summary>Creates a verified backup of a running cluster's data and configuration.</summary>
 /// <remarks>
 /// <para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the
 /// cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash

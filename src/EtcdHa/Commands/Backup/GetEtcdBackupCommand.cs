@@ -4,7 +4,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the backups in a folder, newest first, and shows each backup's cluster and whether it is verified and complete.</summary>
+/// <summary>Lists the backups in a folder, newest first. Shows each backup's cluster, and whether it is verified and complete.</summary>
 /// <remarks>
 /// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>

@@ -2,7 +2,7 @@ using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the status of scheduled backups: the last backup, the next backup, and the reason for any failure.</summary>
+/// <summary>Gets the status of scheduled backups. Shows the last backup, the next backup, and the reason for any failure.</summary>
 /// <remarks>
 /// <para>The State property of the output is Ok only if every host was inspected and has no problem. The state Stale means that the newest
 /// backup is more than two backup intervals old. The state Failing means that the last backup attempt on a host failed, but a backup from

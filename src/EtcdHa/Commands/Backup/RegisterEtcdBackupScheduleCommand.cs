@@ -8,7 +8,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Schedules automatic backups on the hosts of a running cluster, with a systemd timer on each host.</summary>
+/// <summary>Schedules automatic backups of a running cluster, with a systemd timer on each host.</summary>
 /// <remarks>
 /// <para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That
 /// host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader
@@ -141,7 +141,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         BackupScheduleRules.Check(schedule);
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
-            // Refuse to change the backup schedule for only some of the members, because all hosts must use the same schedule.
+            // All hosts must use the same schedule.
             throw new EtcdTopologyException(
                 EtcdError.AllMembersRequired, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
             {

@@ -30,17 +30,11 @@ public abstract class SnapshotFileCommand : AsyncCmdlet
         }
     });
 
-    /// <summary>
-    /// Called once before any snapshot file is processed. A derived cmdlet overrides this method to convert its own path parameters to
-    /// absolute paths.
-    /// </summary>
+    /// <summary>Called once before the first file, to make the cmdlet's own path parameters absolute.</summary>
     private protected abstract void Begin();
 
     private protected abstract string TargetOf(string path);
 
-    /// <summary>
-    /// Encrypts or decrypts the snapshot file at <paramref name="path"/>, and writes the result to <paramref name="target"/>.
-    /// </summary>
     /// <param name="progress">Receives the number of bytes processed so far.</param>
     private protected abstract Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken);
 

@@ -184,8 +184,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
-                    // The -Boot switch tests the snapshot by starting a temporary etcd from it. If that etcd does not start, report the
-                    // error, but still return the results of the snapshot's integrity check and hash check.
+                    // If the temporary etcd does not start, still return the results of the other checks.
                     await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
                 }
 
@@ -201,8 +200,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         }
     }
 
-    // Chooses the member on whose host -Boot starts the temporary etcd. Unless -Member is specified, prefers a healthy follower, because
-    // the leader has the highest load.
+    // Prefers a healthy follower, because the leader has the highest load.
     private EtcdMember HostOf(ClusterView view)
     {
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;

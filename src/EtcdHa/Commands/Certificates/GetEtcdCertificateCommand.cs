@@ -79,8 +79,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
     private protected override string Activity => "Checking certificates";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would be reported as a staging folder that has
-    // no certificates.
+    // Without this check, a mistyped path would be reported as a staging folder without certificates.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
@@ -133,7 +132,6 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
         cluster.HasPassed = rows.Length == 0 && seen == places.Length;
     }
 
-    // Returns the locations of a cluster's certificates: the staging folder, the members, and the control plane hosts.
     private Place[] Places(ClusterWork cluster, CertificateReview review, Action<EtcdCertificateStatus> found)
     {
         EtcdTopology topology = cluster.Topology;

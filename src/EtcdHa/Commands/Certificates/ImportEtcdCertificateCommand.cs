@@ -118,8 +118,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             }
         }
 
-        // Output the imported certificates grouped by member, in the order of the members in the topology. The names of the imported files
-        // do not affect the order.
+        // The output is in topology order, whatever the names of the files.
         ILookup<EtcdMember, EtcdMemberCertificate> certificates = imported.ToLookup(c => c.Member);
         foreach (EtcdMember member in topology.Members.Where(certificates.Contains))
         {

@@ -8,7 +8,7 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Copies the etcd CA certificate and the API server's client certificate and key to control plane hosts.</summary>
+/// <summary>Copies the etcd CA and the API server's client certificate and key to control plane hosts.</summary>
 /// <remarks>
 /// <para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The
 /// destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied.
@@ -95,8 +95,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
 
     private protected override string Activity => "Copying client files";
 
-    // Run the cmdlet once per cluster, not once per member. The control plane needs only one client certificate, so only the certificate of
-    // the first selected member is copied.
+    // The control plane needs only one client certificate, so only that of the first selected member is copied.
     private protected override bool IsPerTopology => true;
 
     // The member's host is not changed.
@@ -104,8 +103,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     {
     }
 
-    // Run the safety checks on the etcd hosts before any file is copied to the control plane. Only the etcd hosts can show whether the CA
-    // in the staging folder is still the CA that the cluster uses.
+    // Only the etcd hosts can show whether the staged CA is still the CA that the cluster uses.
     private protected override Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa }
             ? Task.CompletedTask

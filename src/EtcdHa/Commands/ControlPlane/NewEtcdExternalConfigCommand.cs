@@ -86,8 +86,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     {
         this.RequireValid(Topology);
 
-        // Skip a topology that was already processed, so that the kubeadm configuration is written only once per cluster. The same topology
-        // can arrive several times, because the previous cmdlet in the pipeline may send one object per member.
+        // The previous cmdlet may send one object per member. Write the configuration only once per cluster.
         if (_seen.Exists(t => TopologyStore.AreEqual(t, Topology)))
         {
             return;

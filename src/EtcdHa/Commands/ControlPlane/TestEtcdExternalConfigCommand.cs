@@ -94,8 +94,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.InspectApiServerAsync(session, topology, token);
                 string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
-                // All control plane hosts share one kubeadm configuration, so check and report its etcd endpoints for only one of the
-                // hosts.
+                // All control plane hosts share one kubeadm configuration, so report it only once.
                 if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                 {
                     string source = file?.Source ?? KubeadmConfigMap.Name;

@@ -14,10 +14,7 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// Holds what a cmdlet needs to work on one cluster: the connections to the hosts, and access to PowerShell's output streams. Disposing
-/// this object closes all connections.
-/// </summary>
+/// <summary>The connections and output streams for the work on one cluster. Disposing it closes the connections.</summary>
 internal sealed class ClusterWork(
     EtcdTopology topology,
     IReadOnlyList<EtcdMember> members,
@@ -50,13 +47,10 @@ internal sealed class ClusterWork(
 
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
-    /// <summary>
-    /// The client for etcd's API. The client connects to a member directly, and tunnels through SSH if the direct connection fails. If the
-    /// topology sets throughSsh, the client tries the SSH tunnel first.
-    /// </summary>
+    /// <summary>Connects directly, and falls back to an SSH tunnel. With throughSsh, it tries the tunnel first.</summary>
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
 
-    /// <summary>The context (connections, settings and log) for a read-only operation on the cluster.</summary>
+    /// <summary>The context for a read-only operation.</summary>
     public ClusterContext Context => new(topology, stagingPath, Hosts, Etcd)
     {
         Settings = new() { ThrottleLimit = throttleLimit },
@@ -65,12 +59,10 @@ internal sealed class ClusterWork(
     };
 
     /// <summary>
-    /// Runs the safety checks that must pass before a command changes the cluster (<see cref="ClusterGuard"/>). If the cluster has been
-    /// bootstrapped, this method also sets the cluster ID in <see cref="Topology"/>.
+    /// Runs the <see cref="ClusterGuard"/>, and sets the cluster ID in <see cref="Topology"/> if the cluster has been bootstrapped.
     /// </summary>
-    /// <param name="run">Identifies this cmdlet execution in the hosts' locks and journals. If this argument is not null, the method also
-    /// saves the cluster ID in the staging folder's topology, and removes the temporary files of a finished restore from the hosts. Pass
-    /// null if nothing may be written, as with -WhatIf.</param>
+    /// <param name="run">Null if nothing may be written, as with -WhatIf. Otherwise, the cluster ID is saved in the staged topology, and
+    /// the temporary files of a finished restore are removed from the hosts.</param>
     /// <exception cref="EtcdHaException">A safety check failed. See <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
@@ -95,10 +87,6 @@ internal sealed class ClusterWork(
         topology = guard.Topology;
     }
 
-    /// <summary>
-    /// The event handlers that pass an operation's verbose messages, warnings and progress to PowerShell. They also write a PowerShell
-    /// error for each host that fails.
-    /// </summary>
     public RunEvents Events => new()
     {
         Verbose = pipeline.WriteVerbose,
@@ -113,9 +101,7 @@ internal sealed class ClusterWork(
         },
     };
 
-    /// <summary>
-    /// Waits for the given task. If the task fails or is cancelled with Ctrl+C, the cmdlet is marked as failed in the hosts' journals.
-    /// </summary>
+    /// <summary>Awaits the work. After a failure or Ctrl+C, the hosts' journals record the run as failed.</summary>
     public async Task FinishAsync(Task work, CancellationToken cancellationToken)
     {
         try
@@ -130,10 +116,7 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>
-    /// Creates the <see cref="HostRun"/> object, which holds the identity and the log of this cmdlet execution. An SSH session needs this
-    /// object before it may make changes on its host.
-    /// </summary>
+    /// <summary>A session needs a <see cref="HostRun"/> before it may change its host.</summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
     /// <summary>Writes an error for each member that fails a check, and leaves it out of <see cref="Members"/>.</summary>
@@ -156,7 +139,6 @@ internal sealed class ClusterWork(
         WriteErrors(failures);
     }
 
-    /// <summary>Writes a non-terminating error for each failure.</summary>
     public void WriteErrors(IReadOnlyList<Failure> failures)
     {
         foreach (Failure failure in failures)
@@ -174,16 +156,12 @@ internal sealed class ClusterWork(
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
-    /// <summary>
-    /// Creates the object that checks the members' health, either over direct connections or through SSH. The object has no client
-    /// certificate yet; the caller supplies the certificate with each check.
-    /// </summary>
+    /// <summary>The probe has no client certificate; the caller supplies one with each check.</summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
-    /// <summary>Creates the context (connections, settings and log) for an operation that is allowed to change hosts.</summary>
-    /// <param name="identity">Identifies this cmdlet execution in locks and journals. Its Cluster property must already be set.</param>
-    /// <param name="settings">The operation's timeouts and options. This method overrides <c>settings.ThrottleLimit</c> with the cmdlet's
-    /// -ThrottleLimit parameter.</param>
+    /// <summary>Creates the context for an operation that may change hosts.</summary>
+    /// <param name="identity">Its Cluster property must already be set.</param>
+    /// <param name="settings">Its ThrottleLimit is replaced with the cmdlet's.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings) => Context with
     {
         Run = RunOf(identity),
@@ -191,10 +169,7 @@ internal sealed class ClusterWork(
         TopologyWarnings = TopologyRules.Validate(topology).Warnings,
     };
 
-    /// <summary>
-    /// Runs an operation on the cluster, and writes the resulting <see cref="EtcdOperation"/> to the pipeline. Writes no result if a safety
-    /// check refused the operation, or if the user did not confirm it.
-    /// </summary>
+    /// <summary>Runs a procedure, and writes its <see cref="EtcdOperation"/> unless it was refused or not confirmed.</summary>
     /// <exception cref="ProcedureFailedException">The operation did not complete.</exception>
     public async Task RunAsync(ClusterContext context, Func<ClusterContext, Procedure> create, CancellationToken cancellationToken)
     {
@@ -249,11 +224,10 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>Collects the facts for the diagnosis of the cluster. Changes nothing.</summary>
     public Task<ClusterFacts> ReadFactsAsync(StatusOptions options, CancellationToken cancellationToken)
         => Reader(options).ReadFactsAsync(topology, stagingPath, cancellationToken);
 
-    /// <summary>Queries the status of the cluster. If the query fails, the status gives the reason.</summary>
+    /// <summary>If the query fails, the status gives the reason.</summary>
     public Task<EtcdClusterStatus> ReadStatusAsync(StatusOptions options, CancellationToken cancellationToken)
         => Reader(options).ReadAsync(topology, stagingPath, cancellationToken);
 

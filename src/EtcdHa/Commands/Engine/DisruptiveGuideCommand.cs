@@ -3,9 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// The base class of cmdlets that run one installation step and may stop or restart a running etcd member while doing so.
-/// </summary>
+/// <summary>The base class of the guide's cmdlets that may stop or restart a running member.</summary>
 public abstract class DisruptiveGuideCommand : GuideCommand
 {
     private bool _confirmsRoutinePlan;
@@ -26,8 +24,7 @@ public abstract class DisruptiveGuideCommand : GuideCommand
 
     private protected sealed override bool ConfirmsRoutinePlan => _confirmsRoutinePlan;
 
-    // Decides when the cmdlet asks for confirmation. With the default $ConfirmPreference (High), the cmdlet asks only before stopping or
-    // restarting a running etcd. For example, the cmdlet does not ask before installing a new cluster.
+    // With the default $ConfirmPreference (High), the cmdlet asks only before it stops or restarts a running etcd.
     private protected sealed override void Begin() => _confirmsRoutinePlan = IsDryRun
         || MyInvocation.BoundParameters.ContainsKey("Confirm")
         || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)

@@ -7,9 +7,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that perform one step of the kubeadm HA etcd guide and are chained in a pipeline. Unlike
-/// <see cref="ProcedureCommand"/>, such a cmdlet writes one result per host, and a non-terminating error for each failed host. The next
-/// cmdlet in the pipeline then continues with the remaining hosts.
+/// The base class of the cmdlets that run one step of the kubeadm guide. Unlike a <see cref="ProcedureCommand"/>, such a cmdlet writes one
+/// result or non-terminating error per host, so the next cmdlet continues with the remaining hosts.
 /// </summary>
 public abstract class GuideCommand : ClusterCommand
 {
@@ -18,18 +17,16 @@ public abstract class GuideCommand : ClusterCommand
     [ValidateNotNull, TopologyTransformation]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
+    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss.</summary>
     private protected virtual OperationSettings Limits => new();
 
     private protected sealed override bool ChangesClusters => true;
     private protected sealed override bool IsGuideStep => true;
 
-    /// <summary>Creates the <see cref="Procedure"/> object that performs this cmdlet's work, based on the cmdlet's parameters.</summary>
-    /// <param name="members">The members that were selected with -Member or piped in from the previous cmdlet; all members by
-    /// default.</param>
+    /// <param name="members">The members from -Member or from the pipeline; all members by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    /// <summary>Whether the cmdlet asks for confirmation even if no running member is disturbed.</summary>
+    /// <summary>Whether the cmdlet asks for confirmation even if no running member is disrupted.</summary>
     private protected virtual bool ConfirmsRoutinePlan => true;
 
     /// <summary>Checks a member without contacting its host. A member that fails is left out.</summary>

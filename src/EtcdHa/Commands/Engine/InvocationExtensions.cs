@@ -4,10 +4,7 @@ namespace EtcdHa.Commands;
 
 internal static class InvocationExtensions
 {
-    /// <summary>
-    /// Creates the <see cref="RunIdentity"/> that identifies this execution of a cmdlet in journals, host locks and reports. It includes
-    /// the cmdlet's name, followed by "-AllowQuorumLoss" if the user specified that switch.
-    /// </summary>
+    /// <summary>The run's command is the cmdlet's name, followed by -AllowQuorumLoss if that switch was given.</summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {
         const string Switch = nameof(DisruptiveGuideCommand.AllowQuorumLoss);

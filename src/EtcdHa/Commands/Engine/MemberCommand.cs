@@ -9,8 +9,8 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that process each member of a topology. The class collects the members from the pipeline and asks for
-/// confirmation (ShouldProcess). It processes the members only after the last pipeline object has arrived.
+/// The root of this folder's base classes, which connect cmdlets to the core. It resolves each piped topology, selects the members and asks
+/// for confirmation. The work starts only after the last pipeline object has arrived.
 /// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
@@ -57,10 +57,7 @@ public abstract class MemberCommand : AsyncCmdlet
     [Parameter(ValueFromPipelineByPropertyName = true, DontShow = true), PSDefaultValue(Help = "none")]
     public EtcdFailedMember[]? FailedMembers { get; set; }
 
-    /// <summary>
-    /// Returns the staging folder to use if -StagingPath is omitted: etcd-staging next to the topology file. If the topology was read from
-    /// a staging folder, that folder is returned instead.
-    /// </summary>
+    /// <summary>Returns etcd-staging next to the topology file, or the staging folder that the topology was read from.</summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";
@@ -68,28 +65,20 @@ public abstract class MemberCommand : AsyncCmdlet
         return isStaging ? folder : Path.Combine(folder, CommandText.StagingName);
     }
 
-    /// <summary>
-    /// If the path refers to a topology file, returns that topology's default staging folder. Returns any other path unchanged.
-    /// </summary>
+    /// <summary>Maps a topology file to its default staging folder, and returns any other path unchanged.</summary>
     /// <param name="path">An absolute path.</param>
     internal static string StagingFolderAt(string path)
         => File.Exists(path) && TopologyStore.TryLoad(path) is { } topology ? DefaultStagingOf(topology) : path;
 
-    /// <summary>
-    /// The description of the action that -WhatIf and -Confirm show for each member; null if the cmdlet does not confirm members
-    /// individually.
-    /// </summary>
+    /// <summary>The action that -WhatIf and -Confirm show for each member; null if members are not confirmed individually.</summary>
     private protected abstract string? Effect { get; }
 
-    /// <summary>Whether the cmdlet requires the staging folder, and whether it checks that the folder belongs to the cluster.</summary>
     private protected virtual StagingUse Staging => StagingUse.IfPresent;
 
     /// <summary>Whether the cmdlet does its work once per topology instead of once per member.</summary>
     private protected virtual bool IsPerTopology => false;
 
-    /// <summary>
-    /// Whether the cmdlet reports an invalid topology as a non-terminating error and continues with the next topology in the pipeline.
-    /// </summary>
+    /// <summary>Whether an invalid topology is a non-terminating error.</summary>
     private protected virtual bool ContinuesOnError => false;
 
     /// <summary>Whether the cmdlet is a step of the guide, which writes a result for every member that it has not failed for.</summary>
@@ -101,10 +90,9 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <summary>The members that have dropped out of the pipeline before this cmdlet.</summary>
     private protected IReadOnlyList<EtcdFailedMember> FailedEarlier { get; private set; } = [];
 
-    /// <summary>The identity of this cmdlet execution, as recorded in the hosts' locks and journals.</summary>
     private protected RunIdentity ThisRun => _run!;
 
-    /// <summary>Returns the text that -WhatIf and -Confirm show as the target of the operation on a member.</summary>
+    /// <summary>The target that -WhatIf and -Confirm show.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({new StagingFolder(work.StagingPath).MemberFolder(work.Member)})";
 
@@ -116,10 +104,7 @@ public abstract class MemberCommand : AsyncCmdlet
     {
     }
 
-    /// <summary>
-    /// Called once for each pipeline input object. A derived cmdlet overrides this method to save its parameter values before the next
-    /// input object replaces them.
-    /// </summary>
+    /// <summary>Called for each input object, to save parameter values before the next object replaces them.</summary>
     private protected virtual void Collect()
     {
     }
@@ -128,7 +113,6 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <param name="hasSucceeded">Whether the cmdlet had members to process, and none of them has failed or dropped out.</param>
     private protected virtual object? FinalResult(bool hasSucceeded) => null;
 
-    /// <summary>Writes the <see cref="FinalResult"/>.</summary>
     private protected void WriteFinalResult(IPipeline pipeline, bool hasSucceeded)
     {
         if (FinalResult(hasSucceeded && FailedEarlier.Count == 0) is { } result)
@@ -247,14 +231,11 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
-    /// <summary>
-    /// Does the cmdlet's work for all members that were selected by the pipeline input and the parameters. Runs on the thread pool.
-    /// </summary>
+    /// <summary>Runs on the thread pool.</summary>
     private protected abstract Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken);
 
-    // Returns one shared topology object for all pipeline inputs that describe the same cluster. Each input may carry its own copy of the
-    // topology. Without a shared object, the copies would count as different clusters, because topologies are compared by reference.
+    // Inputs that describe the same cluster must share one topology object. Otherwise, their copies would count as different clusters.
     private EtcdTopology Resolve(EtcdTopology topology, string staging)
     {
         if (_known.Find(k => ReferenceEquals(k.Given, topology) && k.Staging == staging) is { } known)
@@ -262,8 +243,7 @@ public abstract class MemberCommand : AsyncCmdlet
             return known.Resolved;
         }
 
-        // Validate a topology object as strictly as a topology file, because PowerShell lets users modify the properties of an immutable
-        // record.
+        // Validate an object as strictly as a file, because PowerShell lets users modify an immutable record.
         TopologyRules.Validate(topology);
         EtcdTopology resolved =
             Staging == StagingUse.None ? TopologyStore.WithFile(topology, staging) : TopologyStore.Resolve(topology, staging);

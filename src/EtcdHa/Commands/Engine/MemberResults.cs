@@ -4,8 +4,8 @@ using EtcdHa.Async;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// Holds the results of one step of the guide until the step finishes, and then adds the members that have dropped out to each result. A
-/// member that fails has no result of its own, so the next cmdlet could not tell it from a member that the operator has filtered out.
+/// Holds the results of one step of the guide, and adds the failed members to each result at the end. A failed member has no result, so the
+/// next cmdlet could not otherwise distinguish it from one that the operator filtered out.
 /// </summary>
 internal sealed class MemberResults(string command, IReadOnlyList<MemberWork> selected, IReadOnlyList<EtcdFailedMember> failedEarlier)
 {

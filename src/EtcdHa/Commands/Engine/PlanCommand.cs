@@ -13,6 +13,5 @@ public abstract class PlanCommand : ClusterCommand
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>The installation options that the user passed as cmdlet parameters, such as -StaleData.</summary>
     private protected EtcdPlanSettings Settings => new() { StaleData = StaleData };
 }

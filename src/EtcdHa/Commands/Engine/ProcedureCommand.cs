@@ -15,13 +15,12 @@ public abstract class ProcedureCommand : ClusterCommand
     [ValidateNotNull, TopologyTransformation]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
+    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss.</summary>
     private protected virtual OperationSettings Limits => new();
 
     private protected sealed override bool ChangesClusters => true;
 
-    /// <summary>Creates the <see cref="Procedure"/> object that does this cmdlet's work, based on the cmdlet's parameters.</summary>
-    /// <param name="members">The members that the user selected with -Member, or all members if -Member was not specified.</param>
+    /// <param name="members">The members from -Member; all members by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

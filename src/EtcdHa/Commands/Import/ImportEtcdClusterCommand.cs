@@ -15,7 +15,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Takes over an existing cluster by creating its topology and staging folder, without changing any host.</summary>
+/// <summary>Takes over an existing cluster by creating its topology and staging folder. No host is changed.</summary>
 /// <remarks>
 /// <para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to
 /// the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same
@@ -272,9 +272,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
     }
 
-    // Creates a topology whose only member is the host that the user specified with -SshTarget. The host key fingerprint and the secrets in
-    // -SshTarget apply only to that host. The remaining settings in -SshTarget become the topology's default SSH settings, so they also
-    // apply to the hosts that the import discovers later.
+    // The fingerprint and the secrets apply only to this host. The other settings become the topology's defaults, so that they also apply
+    // to the hosts that the import discovers.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

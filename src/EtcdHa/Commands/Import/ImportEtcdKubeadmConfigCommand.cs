@@ -66,8 +66,7 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            // Stop with a terminating error if a kubeadm configuration file does not exist. Continuing without the file could produce a
-            // topology that lacks a member.
+            // A missing file is a terminating error, because the topology could otherwise lack a member.
             this.Require(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
         }
     }

@@ -4,7 +4,7 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Copies every member's kubeadm configuration and certificates from the staging folder to its host.</summary>
+/// <summary>Copies each member's staged kubeadm configuration and certificates to its host.</summary>
 /// <remarks>
 /// <para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user. It copies the member's certificates and private keys to
 /// the host's certificates directory, where they are owned by root. Keys get mode 0600, certificates 0644, and directories 0755.</para>

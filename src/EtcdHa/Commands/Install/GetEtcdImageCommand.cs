@@ -45,7 +45,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private const string ByVersion = "KubernetesVersion";
     private const string ByHost = "Host";
 
-    // The topologies that were already processed. The previous cmdlet in the pipeline may send the same topology once per member.
+    // The previous cmdlet may send the same topology once per member.
     private readonly HashSet<EtcdTopology> _seen = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
@@ -130,8 +130,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private void Write(EtcdTopology topology, object target)
     {
-        // Report a failure as a non-terminating error. If several Kubernetes versions were requested, the cmdlet then still returns the
-        // images of the remaining versions.
+        // A failure is non-terminating, so that the remaining versions are still returned.
         this.Attempt(target, () =>
         {
             if (All)

@@ -6,7 +6,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Writes each member's etcd static pod manifest to the staging folder, without connecting to any host.</summary>
+/// <summary>Writes each member's etcd static pod manifest to the staging folder. No host is contacted.</summary>
 /// <remarks>
 /// <para>For each member, the cmdlet writes MEMBER/etcd.yaml, where MEMBER is the member's name. The file matches the manifest that the
 /// command "kubeadm init phase etcd local" writes in the topology's Kubernetes version.</para>

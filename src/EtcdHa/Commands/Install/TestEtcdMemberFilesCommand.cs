@@ -47,8 +47,7 @@ public sealed class TestEtcdMemberFilesCommand : ClusterCommand
     private protected override bool IsGuideStep => true;
     private protected override bool RefusesEdits => true;
 
-    // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would make the cmdlet silently skip comparing
-    // the hosts' files with the staging folder.
+    // Without this check, a mistyped path would silently skip the comparison with the staging folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken) => ForEachHostAsync(

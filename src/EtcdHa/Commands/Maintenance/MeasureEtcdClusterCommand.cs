@@ -3,9 +3,7 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// Measures disk latency, network latency and other performance metrics, and compares them with etcd's recommended limits.
-/// </summary>
+/// <summary>Compares disk latency, network latency and other metrics with etcd's recommended limits.</summary>
 /// <remarks>
 /// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address
 /// (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</para>

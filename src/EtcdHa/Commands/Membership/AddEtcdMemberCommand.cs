@@ -55,7 +55,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
-    /// <summary>Removes the inherited -Member parameter, because this cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     // Every cluster in the pipeline would use the host that the parameters specify.

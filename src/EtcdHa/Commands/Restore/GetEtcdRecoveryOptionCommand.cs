@@ -7,7 +7,7 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// Lists the disaster recovery options for a cluster that has lost members or its quorum, and shows which data each option would lose.
+/// Lists the disaster recovery options for a cluster that has lost members or its quorum. Shows which data each option would lose.
 /// </summary>
 /// <remarks>
 /// <para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no

@@ -10,7 +10,9 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Restores a cluster from a backup or a surviving member, rolls back a running cluster, or creates a copy for a drill.</summary>
+/// <summary>
+/// Restores a cluster from a backup or a surviving member. Also rolls back a running cluster, or creates a copy for a drill.
+/// </summary>
 /// <remarks>
 /// <para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run
 /// Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</para>
@@ -215,8 +217,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
             OnlyMember = SingleMember ? FromMember : null,
         };
 
-    // Skip the usual check that the staging folder and the topology have the same initial-cluster-token. A mismatch does not matter here,
-    // because a restore generates a new token.
+    // The staged token need not match the topology, because a restore generates a new one.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };

@@ -126,8 +126,7 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
         this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(member)));
     }
 
-    // Throws if a property of the piped object, such as a CSV column, cannot be converted to its parameter's type. PowerShell would
-    // silently ignore that property and use the parameter's default.
+    // PowerShell silently uses the default if a piped property, such as a CSV column, cannot be converted to its parameter's type.
     private void RefuseUnreadColumns()
     {
         foreach (ParameterMetadata parameter in MyInvocation.MyCommand.Parameters.Values)

@@ -67,8 +67,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Do not remove any files yet; only remember the staging folder's path. The previous cmdlet in the pipeline may still need the
-            // files to process more members. EndProcessing removes them.
+            // EndProcessing removes the files, because the previous cmdlet may still need them for more members.
             string given = FilePaths.New(this, StagingPath);
             string path = MemberCommand.StagingFolderAt(given);
             if (!_folders.Exists(f => f.Path == path))
@@ -88,8 +87,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             this.Attempt(given, () =>
             {
-                // Report an error if the staging folder does not exist. Without an error, a user who mistyped the path would believe that
-                // the private keys had been removed.
+                // Without an error, a user who mistyped the path would believe that the keys had been removed.
                 FilePaths.Existing(this, given, literal: true);
                 var folder = new StagingFolder(path);
                 if (this.ConfirmChange(path, $"{effect}. The folder has {folder.DescribeSecrets()}"))

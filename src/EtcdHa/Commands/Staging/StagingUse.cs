@@ -3,17 +3,12 @@ namespace EtcdHa.Commands;
 /// <summary>How a cmdlet uses the staging folder.</summary>
 internal enum StagingUse
 {
-    /// <summary>
-    /// The staging folder is optional for the cmdlet. If the folder exists, the cmdlet uses the files in it for comparison only.
-    /// </summary>
+    /// <summary>The folder is optional, and its files are used only for comparison.</summary>
     IfPresent,
 
-    /// <summary>
-    /// The cmdlet requires the staging folder, because it reads or writes files there. A staging folder that belongs to a different cluster
-    /// is rejected.
-    /// </summary>
+    /// <summary>The cmdlet reads or writes files in the folder. A folder of another cluster is rejected.</summary>
     Needed,
 
-    /// <summary>The cmdlet accepts any staging folder, without checking which cluster the folder belongs to.</summary>
+    /// <summary>Any folder is accepted, without a check of its cluster.</summary>
     None,
 }

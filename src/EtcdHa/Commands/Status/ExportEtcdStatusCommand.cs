@@ -5,7 +5,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Exports the status of clusters as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</summary>
+/// <summary>Exports cluster status as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
 /// replaced atomically, but an HTML report only with -Force.</para>
@@ -94,8 +94,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         (string text, int exitCode) = StatusReport.For(Format, _clusters);
         if (Path is null)
         {
-            // Output the status text as a plain string with an added ExitCode property. A custom type is not used, because PowerShell would
-            // wrap long lines when it displays such an object.
+            // PowerShell would wrap the long lines of a custom type, so this is a string with an added property.
             var output = new PSObject(text);
             output.Properties.Add(new PSNoteProperty("ExitCode", exitCode));
             WriteObject(output);

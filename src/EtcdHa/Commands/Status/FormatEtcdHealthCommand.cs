@@ -2,9 +2,7 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// Converts health check results into the text and exit code that etcdctl would produce, for scripts that expect etcdctl.
-/// </summary>
+/// <summary>Converts health check results into the text and exit code of etcdctl. Use it in scripts that expect etcdctl.</summary>
 /// <remarks>
 /// <para>With -Style V3, the text matches the output of "etcdctl endpoint health". Each healthy endpoint gets a line such as "… is healthy:
 /// successfully committed proposal: took = 12.1ms". If any endpoint is unhealthy, the last line is "Error: unhealthy cluster". The exit

@@ -8,7 +8,9 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the health and status of one or more clusters: members, quorum, database, certificates, backups and advisories.</summary>
+/// <summary>
+/// Gets the health and status of one or more clusters. The status covers members, quorum, database, certificates, backups and advisories.
+/// </summary>
 /// <remarks>
 /// <para>The default view is a summary of each cluster, with its problems and the commands to run next. Format-Table shows one row per
 /// cluster, and Format-List shows all properties. The Quorum property has the details of the quorum and of each member.</para>

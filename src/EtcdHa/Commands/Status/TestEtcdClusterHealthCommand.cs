@@ -14,7 +14,9 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks the health of every etcd endpoint, like the commands 'etcdctl endpoint health' and 'etcdctl endpoint status'.</summary>
+/// <summary>
+/// Checks the health of every etcd endpoint. The checks are those of 'etcdctl endpoint health' and 'etcdctl endpoint status'.
+/// </summary>
 /// <remarks>
 /// <para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets
 /// the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm
@@ -281,15 +283,14 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // Returns the SSH target that -From specifies. If -From is a member's name, returns the SSH target of that member's host.
+    // -From can be a member's name.
     private EtcdSshTarget? FromOf(EtcdTopology topology)
         => topology.Members.FirstOrDefault(m => m.Name == From?.HostName) is { } member
             ? member.SshTargetOrDefault(From!.Port, From.UserName)
             : From;
 
-    // Adds a warning to each health result that reports an unexpected cluster ID. The expected ID is computed from the topology and its
-    // initial-cluster-token. A token that EtcdHa generated must be read from the staging folder. If the token was generated and the cmdlet
-    // uses no staging folder, the expected ID is unknown, and no warnings are added.
+    // Warns of unexpected cluster IDs. A generated token is stored in the staging folder, so without that folder the expected ID is
+    // unknown.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows
@@ -370,8 +371,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // Checks whether the private key of the client certificate must be read from a member's host. This is necessary after
-    // Import-EtcdCluster, which copies the members' certificates to the staging folder but not their private keys.
+    // Import-EtcdCluster stages the members' certificates but not their keys, so the client key must be read from a host.
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);

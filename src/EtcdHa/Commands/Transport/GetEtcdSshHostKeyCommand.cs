@@ -71,7 +71,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
-    /// <summary>Collects the hosts from the pipeline, so that their SSH host keys can be read later.</summary>
+    /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);

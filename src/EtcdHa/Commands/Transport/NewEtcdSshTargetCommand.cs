@@ -197,7 +197,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
         : ConfigFile.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none"
         : FilePaths.New(this, ConfigFile);
 
-    /// <summary>Writes one SSH target object to the pipeline for each host name.</summary>
+    /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         foreach (string hostName in HostName)

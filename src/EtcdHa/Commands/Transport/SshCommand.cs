@@ -40,10 +40,9 @@ public abstract class SshCommand : MemberCommand
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
-    /// <summary>Whether the cmdlet must not change anything. True if the cmdlet is read-only or was called with -WhatIf.</summary>
+    /// <summary>True if the cmdlet is read-only or was called with -WhatIf.</summary>
     private protected bool IsDryRun { get; private set; }
 
-    /// <summary>Determines the final SSH settings of each host that this cmdlet connects to.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
 
@@ -66,35 +65,26 @@ public abstract class SshCommand : MemberCommand
         _connections?.Dispose();
     }
 
-    /// <summary>
-    /// Validates the cmdlet's parameters before the cmdlet receives its first pipeline input. Runs on PowerShell's pipeline thread.
-    /// </summary>
+    /// <summary>Validates the parameters before the first input. Runs on the pipeline thread.</summary>
     private protected virtual void Begin()
     {
     }
 
-    /// <summary>
-    /// Describes how the cmdlet will change the hosts of the selected members; null if the cmdlet changes nothing. Before the cmdlet starts
-    /// its work, <see cref="Core.Engine.ClusterGuard"/> uses this description to check that the change is safe.
-    /// </summary>
+    /// <summary>The request that <see cref="Core.Engine.ClusterGuard"/> checks; null if the cmdlet changes nothing.</summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
-    /// <summary>Runs the safety checks of <see cref="Core.Engine.ClusterGuard"/> if the cmdlet changes hosts.</summary>
     private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ChangeOf(cluster.Members) is { } request
             ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>
-    /// Returns the object that opens this cmdlet's SSH connections. It reuses connections that an earlier cmdlet in the pipeline has
-    /// opened. Call this method only once per cmdlet, so that the user is prompted for each key passphrase only once.
+    /// Reuses the connections of earlier cmdlets in the pipeline. Call this method only once per cmdlet, so that the user enters each key
+    /// passphrase only once.
     /// </summary>
     private protected ISshConnector Connector(IPipeline pipeline)
         => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
 
-    /// <summary>
-    /// Returns a verbose message that says whether the cmdlet opens a new SSH connection to a host or reuses an open one.
-    /// </summary>
     private protected string ConnectionMessage(ResolvedSshTarget target) =>
         _connections!.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
 }

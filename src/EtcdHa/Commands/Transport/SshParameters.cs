@@ -11,10 +11,7 @@ namespace EtcdHa.Commands;
 /// <summary>Converts the values of the SSH parameters that several cmdlets share.</summary>
 internal static class SshParameters
 {
-    /// <summary>
-    /// Returns the value of an SSH-related switch parameter. Returns null if the user did not specify the switch, in which case the
-    /// topology's SSH setting is used instead.
-    /// </summary>
+    /// <summary>Returns null if the switch was not specified, so that the topology's setting applies.</summary>
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;
 
@@ -29,27 +26,20 @@ internal static class SshParameters
         : FilePaths.New(cmdlet, agent);
 
     /// <summary>
-    /// Converts the paths of SSH key files and known_hosts files to absolute paths. A path that starts with ~/ stays unchanged, so that it
-    /// refers to the home directory of whichever user connects later.
+    /// Makes the paths absolute. A path that starts with ~/ is kept, so that it refers to the home of whoever connects later.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>: a path is not a file system path.</exception>
+    /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string[]? Files(PSCmdlet cmdlet, string[]? paths) =>
         paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] home ? home : FilePaths.New(cmdlet, path))
             .ToArray();
 
-    /// <summary>
-    /// Returns the jump hosts that the user specified. If the user specified only the word <c>none</c>, returns an empty list.
-    /// </summary>
+    /// <summary>The single word <c>none</c> means an empty list.</summary>
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
-    /// <summary>Combines a cmdlet's SSH credential, sudo password and key passphrase into one object, which applies to all hosts.</summary>
     public static SshSecrets Secrets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
         new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
 
-    /// <summary>
-    /// Creates an SSH connector that uses the cmdlet's PowerShell pipeline for prompts and log messages.
-    /// </summary>
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);

@@ -7,7 +7,7 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Upgrades or downgrades etcd one member at a time, or performs a rollback of an unfinished upgrade (-Undo).</summary>
+/// <summary>Upgrades or downgrades etcd, one member at a time. With -Undo, performs a rollback of an unfinished upgrade.</summary>
 /// <remarks>
 /// <para>The cmdlet first checks the upgrade path, member health, container images and free disk space, and changes nothing if a check
 /// fails. It warns about known problems of the target version. With -WhatIf, the cmdlet shows every check and the plan, including the etcd

@@ -30,16 +30,16 @@ public sealed class MemberStatusesTests
         (DataLost, Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
         (Unknown, Down with { ServingState = EtcdServingState.Unknown }, null, ""),
 
-        // Half-done joins.
+        // Unfinished joins.
         (CatchingUp, Down with { IsLearner = true, Health = Follows }, Host(2), ""),
         (NotStarted, Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
         (StartFailed, Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
 
-        // Data that no start mends.
+        // Data problems that a start cannot fix.
         (DataLost, Down, Host(null), ""),
         (DataLost, Down, Host(1), ""),
 
-        // One side has it only.
+        // The member is in the topology, but not in the member list.
         (NotAdded, null, Host(null) with { Manifest = null }, ""),
         (NotAdded, null, Host(2) with { DataIds = new(2, 0xD) }, ""),
     ];
@@ -53,7 +53,7 @@ public sealed class MemberStatusesTests
         Assert.Contains(one.Log, found.Reason, StringComparison.Ordinal);
     });
 
-    // What etcd 3.5.30 says, where its own name and where the number of members is wrong.
+    // The log of etcd 3.5.30 if its own name or the number of members is wrong.
     [Theory]
     [InlineData("discovery failed: couldn't find local name \"infra2\" in the initial cluster configuration")]
     [InlineData("discovery failed: error validating peerURLs {ClusterID:c Members:[]}: member count is unequal")]
@@ -109,7 +109,7 @@ public sealed class MemberStatusesTests
         Assert.Equal((EtcdMemberRole.Learner, 30ul, EtcdDataOwner.ThisMember), (found.Role, found.Lag, found.Data));
     }
 
-    // A host with the manifest, no etcd that runs, and a member's data; null: none.
+    // A host with a manifest and no running etcd. dataOf is the member ID in its data; null means no data.
     private static HostEtcd Host(ulong? dataOf)
         => new([], [], IsKubeletRunning: true, Manifest, new DataOwnership(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
         {

@@ -102,7 +102,7 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
 
     public IEnumerable<int> Indexes => Enumerable.Range(0, Hosts.Length);
 
-    /// <summary>Whether etcd can get into this state: it keeps at least one voter, and allows at most one learner.</summary>
+    /// <summary>False if etcd cannot get into this state. It keeps at least one voter, and allows at most one learner.</summary>
     public bool IsPossible => Hosts.Any(h => h.Role == Role.Voter) && Hosts.Count(h => h.Role == Role.Learner) <= 1;
 
     /// <summary>Returns every state of three hosts. The members are interchangeable, so states that differ only in order count once.</summary>

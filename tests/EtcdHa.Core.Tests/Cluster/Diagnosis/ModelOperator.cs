@@ -10,7 +10,6 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// </summary>
 internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 {
-    /// <summary>Checks whether the condition of an action is true.</summary>
     public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
     {
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,

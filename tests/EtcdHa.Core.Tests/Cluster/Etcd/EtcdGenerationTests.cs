@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>Servers of every etcd 3 answer with what they have, and nothing else is expected of them.</summary>
+/// <summary>The client accepts the responses of every etcd 3 version, and requires no field or method that a version lacks.</summary>
 [Integration]
 public sealed class EtcdGenerationTests : IDisposable
 {
@@ -55,7 +55,7 @@ public sealed class EtcdGenerationTests : IDisposable
         Assert.Equal((false, "1", "3.5.0"), (row.IsLeader, row.LeaderId, row.DowngradeTarget));
     }
 
-    // What etcd answers to nobody's name, before it looks at any right; AuthStatus is not there in etcd 3.4.
+    // etcd's responses to a login with an empty user name, before it checks any permission. etcd 3.4 has no AuthStatus.
     [Theory]
     [InlineData(StatusCode.FailedPrecondition, false)]
     [InlineData(StatusCode.InvalidArgument, true)]
@@ -143,8 +143,9 @@ public sealed class EtcdGenerationTests : IDisposable
         Assert.Equal([("1", "a", false), ("2", "", true)], members.Select(m => (m.Id, m.Name, m.IsLearner)));
     }
 
-    /// <summary>Fields 11, 12 and 13 of rpc.proto, which the generated message does not know: storageVersion, dbSizeQuota,
-    /// downgradeInfo.</summary>
+    /// <summary>
+    /// Encodes fields 11, 12 and 13 of rpc.proto, which the generated message lacks: storageVersion, dbSizeQuota and downgradeInfo.
+    /// </summary>
     internal static byte[] Newer(string storageVersion, long quota, bool isDowngrade = true)
     {
         using var bytes = new MemoryStream();

@@ -57,7 +57,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
             Assert.False(await EtcdConnection.IsAcceptedAsync(endpoint, foreign, TestContext.Current.CancellationToken));
         }
 
-        // Silence is no refusal.
+        // A port that does not respond is an error, not a refusal.
         var nobody = new EtcdEndpoint(new Uri($"https://{_cluster.Addresses[0]}:1"));
         await Assert.ThrowsAsync<EtcdConnectionException>(() => EtcdConnection.IsAcceptedAsync(nobody, own, TestContext.Current.CancellationToken));
     }
@@ -143,7 +143,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
-        // It waits until the learner is healthy, too.
+        // StartAsync also waits until the learner is healthy.
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca, size: 2, learner: 1);
         EtcdEndpointHealth[] rows = [.. EtcdStatus.Compare(await cluster.CheckAllAsync(credentials))];
 
@@ -333,7 +333,9 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
                 .Order());
     }
 
-    /// <summary>One cluster for all tests that only look, started by the first: a fixture cannot skip a test, a test can.</summary>
+    /// <summary>
+    /// One cluster for all read-only tests. The first test starts it, because a fixture cannot skip a test if etcd is missing.
+    /// </summary>
     public sealed class SharedCluster : IAsyncDisposable
     {
         private readonly SemaphoreSlim _starting = new(1);

@@ -5,7 +5,7 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>The values of a real etcdctl's output, put into rows, come out as the same output.</summary>
+/// <summary>Parses the output of a real etcdctl into rows, and checks that the report reproduces that output.</summary>
 public sealed partial class EtcdctlReportTests
 {
     private static readonly EtcdTopology Cluster = new()
@@ -14,7 +14,7 @@ public sealed partial class EtcdctlReportTests
         Members = [new EtcdMember("infra0", "127.0.0.2"), new EtcdMember("infra1", "127.0.0.3"), new EtcdMember("infra2", "127.0.0.4")],
     };
 
-    // What etcdctl prints between the noise of its client library and the exit code, the times to 100 ns as a TimeSpan has them.
+    // Read drops the client library's log lines and the exit code from these files, and cuts times to a TimeSpan's 100 ns.
     public static TheoryData<string, string> V3Goldens
     {
         get
@@ -61,7 +61,7 @@ public sealed partial class EtcdctlReportTests
     public void Every_cluster_health_of_a_real_etcdctl_is_written_the_same_again(string file)
     {
         (string[] lines, int exitCode) = Read("etcd-3.4.23/" + file);
-        // In the topology's order, which is not that of the IDs; a member that does not answer has no ID but its computed one.
+        // The rows are in the topology's order, not in ID order. A member that does not answer has only its computed ID.
         EtcdEndpointHealth[] rows = [.. Cluster.Members.Select(member =>
         {
             string endpoint = $"https://{member.Address}:2379";
@@ -157,7 +157,7 @@ public sealed partial class EtcdctlReportTests
         return (lines[0].StartsWith('+') ? [.. Rounded(lines)] : [.. lines.Select(line => Time().Replace(line, m => EtcdHealthText.Duration(Ticks(m.Value))))], exitCode);
     }
 
-    // A table's column is as wide as its longest time, so that rounding takes from every line.
+    // The time column is as wide as its longest value, so rounding changes the width of every line.
     private static IEnumerable<string> Rounded(string[] lines)
     {
         string[] times = [.. lines.Select(l => Time().Match(l).Value).Where(t => t.Length > 0)];

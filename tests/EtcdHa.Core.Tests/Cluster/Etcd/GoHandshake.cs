@@ -3,7 +3,9 @@ using System.Diagnostics;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>A real etcd and its etcdctl show each other one certificate, so that Go judges it as a server's and as a client's.</summary>
+/// <summary>
+/// Runs a real etcd and etcdctl with the same certificate, so that Go verifies it as both a server and a client certificate.
+/// </summary>
 internal sealed class GoHandshake : IDisposable
 {
     public const string Accepted = ", started, ";
@@ -11,7 +13,7 @@ internal sealed class GoHandshake : IDisposable
     private readonly List<Process> _processes = [];
     private readonly ConcurrentQueue<string> _lines = new();
 
-    /// <summary>The first line of either that tells success or a refusal: no time-out is taken for one.</summary>
+    /// <summary>Returns the first output line of either process that shows success or a refusal. A timeout throws.</summary>
     public static async Task<string> VerdictAsync(string address, string ca, string certificate, string key, string folder)
     {
         Tier.RequireIntegration();

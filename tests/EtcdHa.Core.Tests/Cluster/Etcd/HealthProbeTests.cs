@@ -28,7 +28,7 @@ public sealed class HealthProbeTests : IDisposable
         Assert.Equal((new Uri("https://10.0.0.7:2379"), false), Assert.Single(client.Asked));
     }
 
-    // Such as the one on each host that is asked for a dead member's https://127.0.0.1:2379.
+    // For example, a dead member advertises https://127.0.0.1:2379, where each host's own member answers.
     [Fact]
     public async Task Another_member_that_answers_at_a_listed_member_s_URL_is_not_it()
     {

@@ -68,7 +68,7 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
             topology with { Members = [topology.Members[0]] }, listed, new(credentials, TimeSpan.FromSeconds(60)), cancellationToken);
     }
 
-    // This process' sockets in state LISTEN, by their address.
+    // Returns the addresses of this process's listening sockets.
     private static string[] Listening()
     {
         HashSet<string?> own = [.. Directory.GetFiles("/proc/self/fd").Select(path => new FileInfo(path).LinkTarget)];

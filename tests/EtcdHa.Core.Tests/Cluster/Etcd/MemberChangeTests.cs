@@ -8,7 +8,7 @@ using static EtcdHa.EtcdDataState;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>Members change in a cluster whose answers are late, lost, or a refusal that passes.</summary>
+/// <summary>Membership changes with late or lost responses and temporary refusals, and the comparison of the members' data.</summary>
 public sealed class MemberChangeTests : IAsyncDisposable
 {
     private const string NewUrl = "https://10.0.0.9:2380";
@@ -20,7 +20,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         InitialClusterToken = "t",
     };
 
-    // Nobody is connected to: all members answer.
+    // No host is contacted, because all members answer.
     private readonly ClusterHosts _hosts = new(null!, _ => throw new NotSupportedException());
     private readonly List<string> _sent = [];
 
@@ -144,12 +144,12 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task Data_is_the_same_only_where_hashes_of_one_revision_and_compaction_are()
     {
-        // Each is at another revision now; at the oldest of them they agree, or not.
+        // Each member is at a different revision. The hashes are compared at the lowest of them.
         Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
         Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new((uint)Newest(m), 5, Newest(m))));
         Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
 
-        // One against one, and one that did not answer.
+        // Two members differ, and the third does not answer.
         Assert.Equal([NoMajority, NoMajority, Unknown], await CompareAsync(
             (m, _) => m.Name == "infra2" ? throw new EtcdClusterException(EtcdError.EtcdHashFailed, m, "timed out") : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
     }
@@ -178,7 +178,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
     private async Task<IEnumerable<EtcdDataState>> CompareAsync(Func<EtcdMember, long, EtcdDataHash> hash, bool catchesUp = true)
     {
-        // The second question is a linearizable read after the hashes, by which a member gets the revisions that it lacked.
+        // The second query is a linearizable read after the hashes. It makes a lagging member catch up.
         FakeHealth health = null!;
         health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision) };
         ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);

@@ -21,7 +21,7 @@ public sealed class MetricsPageTests
         Assert.Equal(0.002, new MetricsPage(later, Started.AddSeconds(20)).Percentile99("sync")!.Value, 6);
         Assert.Null(new MetricsPage(later, Started.AddSeconds(20), new MetricsPage(later, Started.AddSeconds(15))).Percentile99("sync"));
 
-        // It restarted between the two.
+        // etcd restarted between the two pages.
         Assert.Equal(TimeSpan.FromSeconds(20), new MetricsPage(later, Started.AddSeconds(20), new MetricsPage("", Started)).CountedPeriod);
     }
 

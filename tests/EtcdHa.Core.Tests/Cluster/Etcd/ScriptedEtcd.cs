@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
 /// <summary>
-/// An etcd of any generation as far as its answers go: gRPC over mutual TLS, each method's answer given as bytes or as a status, or made
-/// of the request. A method without an answer is Unimplemented, as a server says of one it does not have.
+/// A gRPC server with mutual TLS that imitates any etcd version. Each method's response is a message, bytes, a status code, or a function
+/// of the request. A method without a response returns Unimplemented.
 /// </summary>
 internal sealed class ScriptedEtcd : IAsyncDisposable
 {

@@ -5,13 +5,13 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>A throw-away CA with kubeadm's name for it: two of them differ by key only, as two clusters' do.</summary>
+/// <summary>A temporary CA with kubeadm's subject name. Two instances differ only in their keys, as the CAs of two clusters do.</summary>
 internal sealed class TestCa : IDisposable
 {
     private readonly X509Certificate2 _certificate;
 
-    /// <param name="signer">Null: it is self-signed.</param>
-    /// <param name="pathLength">How many CAs may stand below it; null: any number.</param>
+    /// <param name="signer">Null for a self-signed CA.</param>
+    /// <param name="pathLength">The maximum number of CAs below this one; null for no limit.</param>
     public TestCa(TestCa? signer = null, int? pathLength = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -28,7 +28,7 @@ internal sealed class TestCa : IDisposable
 
     public string Pem => _certificate.ExportCertificatePem();
 
-    /// <summary>A leaf with both or one of the extended key usages, valid for the hosts (IP addresses or names).</summary>
+    /// <summary>Issues a leaf certificate. Each host is an IP address or a DNS name.</summary>
     public (string Certificate, string Key) Issue(
         string commonName, string[]? hosts = null, DateTimeOffset? notAfter = null, bool serverAuth = true, bool clientAuth = true)
     {
@@ -71,7 +71,7 @@ internal sealed class TestCa : IDisposable
         return (certificate.ExportCertificatePem(), key.ExportECPrivateKeyPem());
     }
 
-    /// <summary>Credentials with a client pair of this CA, or of <paramref name="clientCa"/>.</summary>
+    /// <summary>Returns credentials that trust this CA. <paramref name="clientCa"/>, if given, issues the client certificate.</summary>
     public EtcdClientCredentials Client(DateTimeOffset? notAfter = null, TestCa? clientCa = null, bool clientAuth = true)
     {
         (string certificate, string key) = (clientCa ?? this).Issue(

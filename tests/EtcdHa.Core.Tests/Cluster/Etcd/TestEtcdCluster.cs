@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
 /// <summary>
 /// A real etcd cluster with mutual TLS on loopback addresses. The binary is <c>$ETCDHA_TEST_ETCD</c> or the <c>etcd</c> on PATH; without
-/// one the test is skipped. Every process is bounded in time from outside, killed at the end, and its directory removed.
+/// one, the test is skipped. A watchdog limits the lifetime of each process, even if the test run crashes.
 /// </summary>
 internal sealed class TestEtcdCluster : IAsyncDisposable
 {
@@ -36,12 +36,11 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
 
     public IReadOnlyList<EtcdEndpoint> Endpoints { get; }
 
-    /// <summary>Where a member's data lies.</summary>
     public string DataDirectory(int member) => Path.Join(_directory.FullName, $"infra{member}");
 
     public int ProcessId(int member) => _processes[member].Id;
 
-    /// <summary>Where a file of the cluster's lies: <c>ca.crt</c>, <c>server0.crt</c>, <c>peer0.key</c> …</summary>
+    /// <summary>Returns the path of a file such as <c>ca.crt</c>, <c>server0.crt</c> or <c>peer0.key</c>.</summary>
     public string PathOf(string name) => Path.Join(_directory.FullName, name);
 
     public static string? EtcdPath { get; } = Find("etcd", Environment.GetEnvironmentVariable("ETCDHA_TEST_ETCD"));
@@ -51,7 +50,10 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
 
     public static string? EtcdctlPath { get; } = Find("etcdctl", Path.Join(Path.GetDirectoryName(EtcdPath), "etcdctl"));
 
-    /// <summary>Starts the members and waits until each says it is healthy; with an expired server certificate or a stray member, which founds a cluster of its own, it does not wait. A learner joins the others afterwards. Only the host that is given sees the processes.</summary>
+    /// <summary>
+    /// Starts the members and waits until all are healthy. It does not wait with an expired server certificate, or with a stray member,
+    /// which bootstraps its own cluster. The learner joins after the others. Of the test hosts, only the given one sees the processes.
+    /// </summary>
     public static async Task<TestEtcdCluster> StartAsync(
         TestCa ca, int size = 3, long? quotaBytes = null, DateTimeOffset? serverNotAfter = null, int? strayMember = null, int? learner = null,
         TestHost? host = null, string? tlsVersion = null)
@@ -93,7 +95,6 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     public async Task<EtcdEndpointHealth[]> CheckAllAsync(EtcdClientCredentials credentials, TimeSpan? timeout = null) =>
         await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
 
-    /// <summary>Checks until the rows are as wanted.</summary>
     public async Task WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
     {
         using EtcdClientCredentials credentials = Ca.Client();
@@ -114,7 +115,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         _processes[member].WaitForExit();
     }
 
-    /// <summary>Writes a client pair for etcdctl and runs it against every endpoint.</summary>
+    /// <summary>Runs etcdctl against all endpoints, and returns its standard output.</summary>
     public async Task<string> EtcdctlAsync(params string[] arguments)
     {
         Assert.SkipWhen(EtcdctlPath is null, "No etcdctl found beside etcd or on PATH.");
@@ -163,12 +164,12 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     {
         string address = Addresses[i];
         (string certificate, string key) server = Ca.Issue($"infra{i}", [address, "localhost", $"infra{i}.example.com"], serverNotAfter);
-        // Whatever a process of this machine dials, it comes from 127.0.0.1, and etcd checks that too.
+        // Local connections come from 127.0.0.1, and etcd checks a peer's source address against its SANs.
         (string certificate, string key) peer = Ca.Issue($"infra{i}", [address, "127.0.0.1"]);
         string client = $"https://{address}:{ClientPort}";
         string peers = $"https://{address}:2380";
         string log = Path.Join(_directory.FullName, $"infra{i}.log");
-        // A shell that becomes etcd, beside a watchdog that outlives a crashed test run.
+        // The shell starts a watchdog that outlives a crashed test run, and then replaces itself with etcd.
         string[] command =
         [
             .. _host?.Namespaces.EnterPidNamespace ?? [],

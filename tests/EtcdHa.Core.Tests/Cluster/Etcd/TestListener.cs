@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
-/// <summary>A TCP server on loopback that does with each connection what it is told, and knows how many are open.</summary>
+/// <summary>A TCP server on loopback that runs a given handler for each connection, and counts the connections.</summary>
 internal sealed class TestListener : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -21,14 +21,13 @@ internal sealed class TestListener : IAsyncDisposable
 
     public IPEndPoint Address => (IPEndPoint)_listener.LocalEndpoint;
 
-    /// <summary>Connections a client has not closed yet.</summary>
     public int Open => Volatile.Read(ref _open);
 
     public int Accepted => _connections.Count;
 
     public static TestListener Start(Func<NetworkStream, CancellationToken, Task> serve) => new(serve);
 
-    /// <summary>Connects here, wherever it is to lead.</summary>
+    /// <summary>Connects to this listener, and ignores the given host and port.</summary>
     public async Task<Stream> DialAsync(string host, int port, CancellationToken cancellationToken)
     {
         var client = new TcpClient();
@@ -36,10 +35,10 @@ internal sealed class TestListener : IAsyncDisposable
         return client.GetStream();
     }
 
-    /// <summary>Accepts, reads, and never says a word.</summary>
+    /// <summary>Accepts connections and reads from them, but never responds.</summary>
     public static TestListener Silent() => Start((stream, stop) => stream.CopyToAsync(Stream.Null, stop));
 
-    /// <summary>Passes bytes both ways, as an SSH connection does.</summary>
+    /// <summary>Forwards bytes in both directions, as an SSH tunnel does.</summary>
     public static TestListener Relay(string host, int port) => Start(async (stream, stop) =>
     {
         using var client = new TcpClient();

@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Engine;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
-/// <summary>Three endpoints answer as healthy, and what answers at the third is not the third member.</summary>
+/// <summary>Three endpoints are healthy, but the etcd at the third endpoint is not the third member.</summary>
 public sealed class ClusterObserverTests
 {
     private readonly EtcdTopology _topology =

@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
-/// <summary>The dangers of a member's next start in their different spellings, found by the real scripts.</summary>
+/// <summary>Runs the real host scripts to find the settings that make a member's next start unsafe, in each of their spellings.</summary>
 [Integration]
 public sealed class NextStartRuleTests
 {
@@ -114,7 +114,7 @@ public sealed class NextStartRuleTests
           - {name: config, hostPath: {path: /etc/etcd}}
         """;
 
-    // The refusal with the host's manifest, and with the topology's.
+    // Returns the error IDs of the refusals with the host's manifest and with the topology's.
     private static async Task<(string?, string?)> JudgeAsync(TestHost host)
     {
         EtcdMember member = Topology.Members[0];

@@ -13,13 +13,13 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
-/// <summary>The door to etcds that run, on three hosts of this machine's own shell.</summary>
+/// <summary>The quorum guard with running members, on test hosts that use this machine's shell.</summary>
 [Integration]
 public sealed class QuorumGuardTests
 {
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
 
-    // What a restart of the kubelet is to the quorum guard.
+    // A kubelet restart, as the quorum guard receives it.
     private static readonly StepChange KubeletRestart =
         new(new UnitStep(MemberSteps.KubeletUnit, [], ""), MemberSteps.KubeletUnit, null, EtcdChange.Restarted, "configuration changed");
 
@@ -129,7 +129,7 @@ public sealed class QuorumGuardTests
         Assert.Empty(_warnings);
     }
 
-    // What etcdutl 3.5.32 says, and where the manifest waits meanwhile.
+    // The messages are those of etcdutl 3.5.32. The check runs while the manifest is moved aside.
     [Theory]
     [InlineData("3.5.32-0", "detected custom content in v2store", "3.5.32-0")]
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", "3.5.32-0")]
@@ -279,7 +279,7 @@ public sealed class QuorumGuardTests
         Assert.Equal("infra2", health.Leader);
     }
 
-    // The topology has the addresses of two members the other way round: who is to be restarted is who runs there.
+    // The topology has the addresses of two members swapped. The guard must count the member that really runs on the host.
     [Fact]
     public async Task A_member_is_on_the_host_its_peers_reach_it_at_whatever_its_name()
     {

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 // Learners, several members at once, and the limits of each condition.
 public sealed partial class QuorumRuleTests
 {
-    // L is a healthy learner, and l is one that is down. The step is aimed at the first members.
+    // L is a healthy learner, and l is one that is down. The action targets the first members.
     [Theory]
     [InlineData("LSS", Promote, 1, EnoughHealthyMembers, 3, 2)]
     [InlineData("LSSN", Promote, 1, EnoughHealthyMembers, 3, 3)]

@@ -10,12 +10,12 @@ using static EtcdHa.EtcdServingState;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
-/// <summary>The arithmetic, in a table: whoever wants to disturb has to prove that enough others serve.</summary>
+/// <summary>The quorum arithmetic: a disruption is allowed only if enough other members are known to be healthy.</summary>
 public sealed partial class QuorumRuleTests
 {
     private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataOwnership(EtcdDataOwner.ThisMember, ""));
 
-    // S serves, N does not, ? could not be asked; the step is about the first ones.
+    // S is healthy, N is not, and ? could not be queried. The action targets the first members.
     public static TheoryData<string, EtcdQuorumAction, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
     {
         { "SSS", Restart, 1, Allow, EnoughHealthyMembers, 2, 2 },
@@ -24,34 +24,34 @@ public sealed partial class QuorumRuleTests
         { "SSSSS", Stop, 2, Allow, EnoughHealthyMembers, 3, 3 },
         { "SSSSS", Stop, 3, Deny, TooFewHealthyMembers, 2, 3 },
 
-        // One is down: the others are needed; the one that is down is not.
+        // A member that is down may be disrupted, but the others may be needed for the quorum.
         { "SSN", Restart, 1, Wait, TooFewHealthyMembers, 1, 2 },
         { "NSS", Restart, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "NSS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "SSSSN", Restart, 1, Allow, EnoughHealthyMembers, 3, 3 },
         { "SSSNN", Restart, 1, Wait, TooFewHealthyMembers, 2, 3 },
 
-        // What could not be asked does not count for those that stay, and is no proof of a loss.
+        // A member that could not be queried counts neither as healthy nor as evidence of a quorum loss.
         { "SS?", Restart, 1, Wait, StateUnknown, 1, 2 },
         { "?SS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "???", Stop, 1, Wait, MembersUnknown, 0, 2 },
         { "N??", Stop, 1, Wait, MembersUnknown, 0, 2 },
 
-        // Surely lost: nothing is taken away any more.
+        // If the quorum is certainly lost, a restart does no further harm.
         { "NN?", Restart, 1, Allow, QuorumAlreadyLost, 0, 2 },
         { "NNN", Restart, 1, Allow, QuorumAlreadyLost, 0, 2 },
 
-        // One and two members cannot lose any.
+        // Clusters of one and two members have no fault tolerance.
         { "S", Restart, 1, Deny, TooFewHealthyMembers, 0, 1 },
         { "SS", Restart, 1, Deny, TooFewHealthyMembers, 1, 2 },
 
-        // For what can wait all others must serve.
+        // A defragmentation can wait, so it requires all other members to be healthy.
         { "SSS", Defragment, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "SSSSN", Defragment, 1, Wait, TooFewHealthyMembers, 3, 4 },
         { "SS", Defragment, 1, Deny, TooFewHealthyMembers, 1, 2 },
         { "NNN", Defragment, 1, Wait, TooFewHealthyMembers, 0, 2 },
 
-        // Membership changes count in the size they lead to.
+        // A membership change is checked against the resulting cluster size.
         { "SSS", Add, 0, Allow, EnoughHealthyMembers, 3, 3 },
         { "SSN", Add, 0, Wait, TooFewHealthyMembers, 2, 3 },
         { "S", Add, 0, Allow, EnoughHealthyMembers, 1, 1 },
@@ -93,7 +93,7 @@ public sealed partial class QuorumRuleTests
     [Fact]
     public void Members_that_the_topology_does_not_have_count()
     {
-        // Five vote, two of which the topology does not know and which are down: the three of it are all that keeps the quorum.
+        // Two of five voters are down and not in the topology, so the quorum needs all three of the topology's members.
         ClusterView view = View("SSSNN", inTopology: 3);
 
         Assert.Equal((Wait, 3), (Decide(view, Restart).Verdict, Decide(view, Restart).Quorum));
@@ -107,7 +107,7 @@ public sealed partial class QuorumRuleTests
         Assert.Equal((Wait, NotStable), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(29) }));
         Assert.Equal((Allow, QuorumAlreadyLost), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(30) }));
 
-        // Where no etcd runs on two of three hosts, it is no election.
+        // If etcd runs on only one of three hosts, the loss is not caused by an election, so the wait is shorter.
         HostEtcd off = Fit with { Manifest = null };
         ClusterView gone = View("NNN") with { Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off }, LostFor = TimeSpan.FromSeconds(4) };
         Assert.Equal((Wait, NotStable), Verdict(gone));
@@ -126,10 +126,10 @@ public sealed partial class QuorumRuleTests
         Assert.Equal((Allow, NonVotingMember), Verdict(removed));
         Assert.Equal((Deny, DataCorrupt), Verdict(view with { IsCorrupt = true }));
 
-        // One that does not run is started: that takes nothing away.
+        // Restarting a member that is down does no harm.
         Assert.Equal((Allow, EnoughHealthyMembers), Verdict(View("NSS") with { IsCorrupt = true }));
 
-        // One that serves is removed only once its data is known to be odd.
+        // A healthy member is removed only if its data is known to differ.
         Assert.Equal(DataCorrupt, Decide(view with { IsCorrupt = true }, Remove).Reason);
         Assert.Equal(EnoughHealthyMembers, Decide(View("NSS") with { IsCorrupt = true }, Remove).Reason);
     }
@@ -166,15 +166,15 @@ public sealed partial class QuorumRuleTests
     [InlineData("3.4.23 3.4.23 3.4.23", null, "3.8.0", "3.5.32, then 3.6.11, then 3.7.0, then 3.8.0")]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.5.16", null)]
 
-    // A restart with another argument, in a cluster that somebody else brought so far.
+    // A restart with a changed argument, in a cluster that someone else has partly upgraded.
     [InlineData("3.7.0 3.6.8 3.6.8", null, "3.7.0", null)]
 
-    // The way back, while a member is still old, and once a downgrade is enabled.
+    // A rollback is allowed while a member still runs the old version, or after a downgrade is enabled.
     [InlineData("3.7.0 3.7.0 3.6.11", null, "3.6.11", null)]
     [InlineData("3.7.0 3.7.0 3.7.0", "3.7.0", "3.6.14", "-Downgrade")]
     [InlineData("3.7.0 3.7.0 3.7.0", "3.6.0", "3.6.14", null)]
 
-    // While a member's version is not known, etcd keeps to what it was.
+    // etcd does not raise the cluster version while a member's version is unknown.
     [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "-Downgrade")]
     public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string desired, string? reported)
@@ -190,7 +190,7 @@ public sealed partial class QuorumRuleTests
         Assert.Equal(reported is null, refusal is null);
         Assert.Contains(reported ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
 
-        // A member may always come back with the image it has.
+        // A member may always restart with its current image.
         HostEtcd same = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
         Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology with { ExtraArgs = [new("snapshot-count", "9")] }, topology.Members[0]), same, view));
     }

@@ -11,7 +11,9 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Tests.Cluster.Safety;
 
-/// <summary>The cases that the lab's table tests do not reach: other sizes, unreachable hosts, and the ways out of each refusal.</summary>
+/// <summary>
+/// The cases that the lab's table tests do not reach: other sizes, unreachable hosts, and the operations that resolve each refusal.
+/// </summary>
 public sealed partial class SafetyRulesTests
 {
     private const ulong ClusterId = 0xC;

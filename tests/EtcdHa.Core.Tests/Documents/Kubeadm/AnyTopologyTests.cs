@@ -11,7 +11,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace EtcdHa.Core.Tests.Documents.Kubeadm;
 
-/// <summary>What must hold for every topology, in every Kubernetes version and every API version its kubeadm reads.</summary>
+/// <summary>Properties of every topology, in every Kubernetes version and every API version that its kubeadm reads.</summary>
 public class AnyTopologyTests
 {
     public static TheoryData<string, string> Versions => AnyTopology.Versions;

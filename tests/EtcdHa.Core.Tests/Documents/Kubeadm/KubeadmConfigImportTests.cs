@@ -56,7 +56,7 @@ public sealed class KubeadmConfigImportTests
         }
         catch (EtcdTopologyException e)
         {
-            // Two URLs of one listener, a variable of a flag that the manifest sets, an image that does not start: no topology has these.
+            // A topology cannot have two URLs for one listener, a variable that shadows a flag, or an image that does not start.
             Assert.Contains(e.ErrorId, new[] { "KubeadmConfigValueUnsupported", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgConflict" });
         }
     }
@@ -312,7 +312,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeRegistration: {name: infra0}\n")]
     public void A_file_that_leaves_member_or_address_to_the_machine_is_refused(string text) => Refused("KubeadmConfigMemberUnnamed", text);
 
-    // The page's file of a member, with a quota and these metrics URLs.
+    // A member's configuration from the kubeadm guide, with a quota and the given metrics URLs.
     private static string File(string version, string api, int member, string urls)
     {
         EtcdTopology topology = Samples.Page(version) with { KubeadmApiVersion = api, ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")] };
@@ -329,7 +329,7 @@ public sealed class KubeadmConfigImportTests
         return error;
     }
 
-    // Topologies of three members whose every value stands in their configurations.
+    // Generates topologies of three members that use only settings that a kubeadm configuration can hold.
     private static Gen<EtcdTopology> Topologies(string version, string api)
     {
         bool isNew = api == "v1beta4";

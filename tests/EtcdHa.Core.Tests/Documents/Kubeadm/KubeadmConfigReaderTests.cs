@@ -15,7 +15,7 @@ public sealed class KubeadmConfigReaderTests
 
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(text, "config.yaml").Config;
 
-        // What another YAML reader finds in the same places.
+        // YamlDotNet supplies the expected values.
         var stream = new YamlStream();
         stream.Load(new StringReader(text));
         YamlNode init = stream.Documents[0].RootNode;

@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.Kubeadm;
 namespace EtcdHa.Core.Tests.Documents.Kubeadm;
 
 /// <summary>
-/// The json names of kubeadm's types, read off types.go of v1beta1 and v1beta2 (kubernetes/kubernetes) and of v1beta3 and v1beta4
-/// (as Kubernetes 1.36.0 has them).
+/// The expected JSON field names come from kubeadm's types.go in kubernetes/kubernetes. Those of v1beta3 and v1beta4 are from Kubernetes
+/// 1.36.0.
 /// </summary>
 public sealed class KubeadmFieldsTests
 {

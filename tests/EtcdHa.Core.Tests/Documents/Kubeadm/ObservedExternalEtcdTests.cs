@@ -2,7 +2,7 @@ using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Tests.Documents.Kubeadm;
 
-/// <summary>The external etcd of a ClusterConfiguration, read and changed.</summary>
+/// <summary>Reading and editing the external etcd section of a ClusterConfiguration.</summary>
 public sealed class ObservedExternalEtcdTests
 {
     private const string Text = """

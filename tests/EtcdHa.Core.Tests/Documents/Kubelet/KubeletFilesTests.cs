@@ -57,7 +57,7 @@ public sealed class KubeletFilesTests
         Assert.EndsWith("\nstaticPodPath: /srv/manifests\n", configuration, StringComparison.Ordinal);
     }
 
-    // The page's ExecStart lines of Kubernetes 1.13, 1.15 and 1.23.
+    // The ExecStart lines in the kubeadm guide for Kubernetes 1.13, 1.15 and 1.23.
     [Theory]
     [InlineData("v1.13.12", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true")]
     [InlineData("v1.15.12", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd")]

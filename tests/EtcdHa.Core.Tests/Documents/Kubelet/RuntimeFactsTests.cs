@@ -4,8 +4,8 @@ namespace EtcdHa.Core.Tests.Documents.Kubelet;
 
 public sealed class RuntimeFactsTests
 {
-    // The plugin and the options of its runtime, as each form of the file names them. What is told here of each file is what `containerd config
-    // dump` of 1.4.13, 1.6.20, 1.7.24 and 2.1.9 makes of it.
+    // The table names of the CRI plugin and its runtime options in each version of the configuration file. The expected values come from
+    // `containerd config dump` of 1.4.13, 1.6.20, 1.7.24 and 2.1.9.
     private const string V1 = "[plugins.cri.containerd.runtimes.runc.options]\n";
     private const string V2 = "version = 2\n" + V2Options;
     private const string V2Plugin = "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\n";

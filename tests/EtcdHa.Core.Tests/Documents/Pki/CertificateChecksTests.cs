@@ -121,7 +121,7 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_SHA1_signature_is_not_accepted()
     {
-        // sha256WithRSAEncryption, renamed sha1WithRSAEncryption in both places.
+        // Change both occurrences of the OID sha256WithRSAEncryption to sha1WithRSAEncryption.
         byte[] der = Pem.Certificates(Golden.Text("kubeadm-1.36.3/infra0/pki/etcd/ca.crt")).Single();
         byte[] sha256 = Convert.FromHexString("06092A864886F70D01010B");
         for (int at = der.AsSpan().IndexOf(sha256); at >= 0; at = der.AsSpan().IndexOf(sha256))

@@ -11,7 +11,7 @@ public class CertificateFactoryTests
     [InlineData(EtcdKeyAlgorithm.EcdsaP256, 227, 227)]
     public void Keys_have_the_size_of_kubeadms(EtcdKeyAlgorithm algorithm, int least, int most)
     {
-        // stat.txt of the golden files; the size of an RSA key varies by the leading zeros of its integers.
+        // The sizes come from stat.txt in the golden files. The size of an RSA key varies with the leading zeros of its integers.
         using PemWithKey authority = Make.Authority(algorithm);
         Assert.InRange(authority.KeyPem.Length, least, most);
     }
@@ -114,7 +114,7 @@ public class CertificateFactoryTests
         Assert.All(key.ToArray(), b => Assert.Equal(0, b));
     }
 
-    // The reader stands at the first time of the validity.
+    // Returns a reader that is positioned at NotBefore.
     private static AsnReader Content(string pem)
     {
         AsnReader content = new AsnReader(Pem.Certificates(pem).Single(), AsnEncodingRules.DER).ReadSequence().ReadSequence();

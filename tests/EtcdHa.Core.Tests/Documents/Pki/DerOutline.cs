@@ -4,16 +4,17 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Tests.Documents.Pki;
 
 /// <summary>
-/// Everything of a certificate that is not random, byte for byte, one part a line. Serial number, times, key bits, key
-/// identifiers and signature stand as what must hold for them.
+/// Lists the nonrandom bytes of a certificate, one field per line. The serial number, times, key bits, key identifiers and signature are
+/// replaced by their fixed properties, such as their length.
 /// </summary>
 internal static class DerOutline
 {
     public static string OfAuthority(string pem) => Of(pem, (notBefore, notAfter) => $"lasting {notAfter - notBefore}");
 
-    /// <param name="pem">The leaf.</param>
-    /// <param name="caPem">Its CA.</param>
-    /// <param name="beginsWithAuthority">True: it is said whether the leaf begins with its CA; it then lasts the seconds longer that it was made after it.</param>
+    /// <summary>
+    /// With <paramref name="beginsWithAuthority"/>, the outline has the leaf's start relative to its CA. Its validity is then rounded down
+    /// to minutes, because it includes the seconds between the creation of the two certificates.
+    /// </summary>
     public static string OfLeaf(string pem, string caPem, bool beginsWithAuthority)
     {
         DateTimeOffset ca = CertificateDocument.TryRead(caPem, out _)!.NotBefore;

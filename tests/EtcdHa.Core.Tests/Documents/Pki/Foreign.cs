@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 /// <summary>Certificates and keys that kubeadm would not make.</summary>
 internal static class Foreign
 {
-    /// <summary>A CA on Ed25519, valid from 2026-11-23 22:26 UTC for a hundred years, made by openssl; its key was thrown away.</summary>
+    /// <summary>An Ed25519 CA from openssl, valid for 100 years from 2026-11-23 22:26 UTC. Its key was discarded.</summary>
     public const string Ed25519Authority = """
         -----BEGIN CERTIFICATE-----
         MIIBMDCB46ADAgECAhRyRkHELtmgMWpnN+ykE/E/NToO5zAFBgMrZXAwDTELMAkG
@@ -23,7 +23,7 @@ internal static class Foreign
     /// <summary>An Ed25519 key of 32 zero bytes, PKCS#8.</summary>
     public static string Ed25519Key { get; } = Pem.Write("PRIVATE KEY", Convert.FromHexString("302E020100300506032B657004220420" + new string('0', 64)));
 
-    /// <summary>A self-signed CA made by .NET, valid a day around <see cref="Make.Now"/>.</summary>
+    /// <summary>A self-signed CA, valid from one day before <see cref="Make.Now"/> to one day after it.</summary>
     public static X509Certificate2 Authority(
         AsymmetricAlgorithm key, string subject, X509KeyUsageFlags usages = X509KeyUsageFlags.KeyCertSign, X509Extension? more = null)
     {

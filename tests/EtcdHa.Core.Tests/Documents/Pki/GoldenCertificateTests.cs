@@ -4,10 +4,10 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Tests.Documents.Pki;
 
-/// <summary>Every golden case with certificates, those added later too.</summary>
+/// <summary>Runs on every golden case that has certificates. New cases are found automatically.</summary>
 public class GoldenCertificateTests
 {
-    // EtcdHa writes for v1.13.0 and later.
+    // EtcdHa supports Kubernetes v1.13.0 and later.
     public static IEnumerable<TheoryDataRow<string>> Cases()
         => GoldenCase.WithCertificates.Where(name => new GoldenCase(name).Kubeadm.IsSince(13)).Select(name => new TheoryDataRow<string>(name));
 
@@ -18,7 +18,7 @@ public class GoldenCertificateTests
         Assert.All(Outlines(new GoldenCase(name)), o => Assert.Equal(o.Theirs, o.Ours));
     }
 
-    /// <summary>What is not random of a case's five certificates, theirs and those we make for the same, by base name.</summary>
+    /// <summary>The outlines of a case's five certificates as kubeadm and EtcdHa create them, by base name.</summary>
     internal static IEnumerable<(string Name, string Theirs, string Ours)> Outlines(GoldenCase golden)
     {
         EtcdTopology topology = golden.CertificateTopology();
@@ -31,7 +31,7 @@ public class GoldenCertificateTests
         using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
-            // kubeadm made each in a process of its own, some time after the CA.
+            // kubeadm created each leaf in a separate process, some time after the CA.
             using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
             outlines.Add((
                 profile.Name,
@@ -67,7 +67,7 @@ public class GoldenCertificateTests
             {
                 using X509Certificate2 leaf = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(profile.Name)).Single());
 
-                // A case may be of a validity that is never true: zero or negative.
+                // Some cases have a zero or negative validity, so their certificates have always expired.
                 DateTimeOffset now = new DateTimeOffset(leaf.NotBefore).AddSeconds(1);
                 bool expires = now > leaf.NotAfter;
                 CertificateKey key = CertificateKey.FromPublicKeyInfo(leaf.PublicKey.ExportSubjectPublicKeyInfo());

@@ -4,7 +4,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Tests.Documents.Pki;
 
-/// <summary>The two sides of every boundary; what lies between is in the golden cases.</summary>
+/// <summary>Tests both sides of every version boundary. The golden cases cover the versions in between.</summary>
 public class KubeadmCertificateRulesTests
 {
     [Theory]

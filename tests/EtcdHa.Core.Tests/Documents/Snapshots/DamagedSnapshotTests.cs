@@ -4,12 +4,12 @@ using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Core.Tests.Documents.Snapshots;
 
-/// <summary>Whatever a file holds, reading it ends with a finding.</summary>
+/// <summary>A damaged file results in a finding, never in an exception.</summary>
 public sealed class DamagedSnapshotTests(ITestOutputHelper output)
 {
     private const int Page = 4096;
 
-    // Of the snapshot that is used here: pages 0 and 1 say what it is, 7 names the buckets, 4 is the branch of the bucket key, 5 is free.
+    // In this snapshot, pages 0 and 1 are the meta pages, 7 lists the buckets, 4 is the branch page of the "key" bucket, and 5 is free.
     private static readonly byte[] Whole = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
             byte[] bytes = [.. Whole];
             for (int i = random.Next(1, 8); i > 0; i--)
             {
-                // Most often where a page says what it holds.
+                // Prefer the page headers.
                 int position = (random.Next(10) * Page) + random.Next(random.Next(2) == 0 ? 64 : Page - 8);
                 BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(position), random.Next(3) switch
                 {

@@ -4,7 +4,7 @@ using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Core.Tests.Documents.Snapshots;
 
-/// <summary>Snapshots of real etcds, against what the tools and members of each version said of them.</summary>
+/// <summary>Compares snapshots of real etcd versions with the output of each version's tools and members.</summary>
 public sealed class SnapshotReaderTests
 {
     public static TheoryData<string> Versions => ["3.4.23", "3.5.16", "3.5.30", "3.6.14", "3.7.0"];
@@ -16,7 +16,7 @@ public sealed class SnapshotReaderTests
         JsonElement status = Json(version, "snapshot-status.json");
         Assert.Equal(EtcdSnapshotIntegrity.Verified, read.Integrity);
 
-        // etcdutl hashkv was run on these, which writes to them.
+        // etcdutl hashkv was run on these snapshots, and it modifies the file.
         Assert.Equal(version is "3.6.14" or "3.7.0" ? [EtcdSnapshotFault.ChecksumOutdated] : [], read.Findings.Select(f => f.Fault));
         Assert.Equal(status.GetProperty("hash").GetUInt32(), read.StatusHash);
         Assert.Equal(status.GetProperty("revision").GetInt64(), read.Revision);
@@ -49,7 +49,7 @@ public sealed class SnapshotReaderTests
         Assert.Equal((1, 3405318797u), (read.Keys, read.DataHash));
     }
 
-    // 3.4's member was asked for its newest revision, which the snapshot has not.
+    // 3.4 is omitted: its member was queried for its newest revision, which the snapshot does not contain.
     [Theory, InlineData("3.5.16"), InlineData("3.5.30"), InlineData("3.6.14"), InlineData("3.7.0")]
     public void Has_the_members_own_hash_when_they_have_compacted_more(string version)
     {
@@ -81,7 +81,7 @@ public sealed class SnapshotReaderTests
 
     private static EtcdSnapshot Read(byte[] bytes) => SnapshotReader.Read(new MemoryStream(bytes), "/snapshot.db", default);
 
-    // 3.7's tools give a line a member.
+    // The tools of 3.7 print one line per member.
     private static JsonElement Json(string version, string file)
         => JsonDocument.Parse(Golden.Text($"snapshots/{version}/{file}").Split('\n')[0]).RootElement;
 }

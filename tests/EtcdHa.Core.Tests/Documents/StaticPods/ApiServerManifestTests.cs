@@ -2,10 +2,10 @@ using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Core.Tests.Documents.StaticPods;
 
-/// <summary>The part of an API server's static pod that names its etcd, read and changed.</summary>
+/// <summary>Reading and editing the etcd flags in an API server's manifest.</summary>
 public sealed class ApiServerManifestTests
 {
-    /// <summary>As kubeadm 1.34 writes it, but for what is of no matter here.</summary>
+    /// <summary>The manifest that kubeadm 1.34 writes, without the irrelevant parts.</summary>
     public const string OfKubeadm = """
         apiVersion: v1
         kind: Pod

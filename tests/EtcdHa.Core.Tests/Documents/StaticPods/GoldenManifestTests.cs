@@ -8,8 +8,8 @@ using YamlDotNet.RepresentationModel;
 namespace EtcdHa.Core.Tests.Documents.StaticPods;
 
 /// <summary>
-/// Every manifest in the golden folder, whoever wrote it, against ours: a case added there is run. Out of range is what kubeadm
-/// before 1.13 wrote (public/01, of 1.11).
+/// Compares every manifest in the golden folder with the generated one. New cases are found automatically. Manifests from before kubeadm
+/// 1.13 (public/01, from 1.11) are out of range.
 /// </summary>
 public sealed class GoldenManifestTests
 {
@@ -65,7 +65,6 @@ public sealed class GoldenManifestTests
         Assert.Equal(golden.Images, ImagesOf(golden));
     }
 
-    /// <summary>The images we list for a case.</summary>
     internal static IEnumerable<string> ImagesOf(GoldenCase golden)
     {
         KubeadmEtcdConfig config = golden.Config();
@@ -79,18 +78,17 @@ public sealed class GoldenManifestTests
         return KubeadmImages.All(topology, config.ClusterImageRepository, golden.Kubeadm).Select(i => i.Image);
     }
 
-    /// <summary>The manifests of real clusters, and for each what we write for the versions it can be of.</summary>
+    /// <summary>The manifests of real clusters, each with the generated manifests of the versions that may have written it.</summary>
     internal static IEnumerable<(string File, int Minor, string Expected, IReadOnlyList<string> Written)> PublicOnes() =>
         from file in PublicManifests
         where Minors(file)[^1] >= FirstMinor
         let expected = Golden.Text("public/" + file)
         select (file, Minors(file)[0], expected, (IReadOnlyList<string>)[.. Versions(file, expected).Select(v => EtcdPodWriter.Write(EtcdPodSpec.Of(ConfigOf(expected, v))))]);
 
-    /// <summary>Equal byte for byte from 1.22 on; before, as documents.</summary>
+    /// <summary>Compares bytes from 1.22 on, and parsed documents for older versions.</summary>
     internal static bool AreEqual(string expected, string actual, int minor) =>
         expected == actual || (minor < FirstExactMinor && Parse(expected).Equals(Parse(actual)));
 
-    // From 1.22 on byte for byte; before, the documents are equal.
     private static void AssertEqual(string expected, string actual, int minor)
     {
         if (minor >= FirstExactMinor)
@@ -110,7 +108,8 @@ public sealed class GoldenManifestTests
         return Assert.Single(yaml.Documents).RootNode;
     }
 
-    // What the file name says, 1.29.0 or 1.17 or 1.22-1.24; of a minor without patch, every patch that has the manifest's image.
+    // The file name has a version such as 1.29.0, 1.17 or 1.22-1.24. Without a patch number, every patch release with the manifest's image
+    // matches.
     private static IEnumerable<KubernetesVersion> Versions(string file, string manifest)
     {
         Match name = Name().Match(file);
@@ -132,7 +131,7 @@ public sealed class GoldenManifestTests
 
     private static Regex Name() => new(@"k8s1\.(?<minor>[0-9]+)(\.(?<patch>[0-9]+))?(-1\.(?<last>[0-9]+))?-", RegexOptions.ExplicitCapture);
 
-    // kubeadm's own defaults: only name and address are the cluster's.
+    // The kubeadm defaults, with the name and address from the manifest.
     private static KubeadmEtcdConfig ConfigOf(string manifest, KubernetesVersion version) => new()
     {
         ApiVersion = "v1beta4",

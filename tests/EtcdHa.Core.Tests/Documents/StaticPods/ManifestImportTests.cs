@@ -4,13 +4,13 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Documents.StaticPods;
 
-/// <summary>Every manifest in the golden folder as that of a running cluster: the topology made of it writes it again.</summary>
+/// <summary>Imports every golden manifest as a running cluster. The resulting topology must reproduce the manifest.</summary>
 public sealed class ManifestImportTests
 {
-    /// <summary>Manifests of kubeadm's own defaults: an etcd beside its API server, which also listens on loopback and names no state.</summary>
+    /// <summary>The flags that kubeadm's default manifest for a stacked etcd lacks.</summary>
     private static readonly string[] OnlyInStackedOnes = ["--initial-cluster-state"];
 
-    // One is called by a name that is not in its initial-cluster: no etcd runs with it.
+    // The excluded case has a name that is not in its initial-cluster, so etcd cannot run with it.
     private static readonly string[] All =
     [
         .. GoldenCase.WithManifest.Where(f => f != "kubeadm-1.36.3/extra-args-dup").Select(f => f + "/etcd.yaml"),
@@ -47,7 +47,7 @@ public sealed class ManifestImportTests
         Assert.Equal(Sorted(member.Manifest), Sorted(Written(topology, member)));
     }
 
-    // An image of 3.5 with the flags of 3.6, flags that were made up to see what kubeadm does with them.
+    // These cases have a 3.5 image with 3.6 flags, or flags that were invented to test kubeadm.
     [Theory]
     [MemberData(nameof(Unfit))]
     public void One_with_which_no_etcd_starts_is_refused(string file)
@@ -161,11 +161,11 @@ public sealed class ManifestImportTests
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // Since 1.32 the page's arguments stand behind the others.
+    // Since 1.32, the arguments of the kubeadm guide follow the other flags.
     private static IEnumerable<string> Sorted(string manifest)
         => manifest.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !OnlyInStackedOnes.Any(flag => line.Contains(flag + "=", StringComparison.Ordinal))).Order(StringComparer.Ordinal);
 
-    /// <summary>etcd's list, and for each other member the manifest that its host would have.</summary>
+    /// <summary>The members in the manifest's initial-cluster, each with the manifest that its host would have.</summary>
     internal static ObservedMember[] Members(string manifest)
     {
         string Flag(string name) => Regex.Match(manifest, $"- --{name}=(.*)").Groups[1].Value;

@@ -45,7 +45,7 @@ public sealed class TextDiffTests
     public void What_looks_like_a_secret_in_a_foreign_file_is_hidden(string line, string shown)
         => Assert.Contains(shown + "\n", TextDiff.Unified(line + "\n", "other\n"), StringComparison.Ordinal);
 
-    // patch(1) applies what was made: the numbers are right.
+    // Applying the diff as patch(1) does verifies its line numbers.
     [Fact]
     public void A_difference_of_any_two_texts_leads_from_one_to_the_other()
     {

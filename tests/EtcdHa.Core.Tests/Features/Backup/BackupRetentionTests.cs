@@ -15,7 +15,7 @@ public sealed class BackupRetentionTests
 
         IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true, Assert.Fail);
 
-        // The newest two; of 10, 9 and 8 o'clock; of the 23rd and the 22nd; of this week and the one that ended on the 20th.
+        // Last: the newest two. Hourly: 10, 9 and 8 o'clock. Daily: the 23rd and 22nd. Weekly: this week and the week to the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
         Assert.Equal(kept, backups.Except(outdated).Select(b => b.Time.ToString("dd HH:mm", System.Globalization.CultureInfo.InvariantCulture)));
         Assert.DoesNotContain(other, outdated);

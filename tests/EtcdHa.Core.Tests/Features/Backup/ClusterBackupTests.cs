@@ -47,7 +47,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal([backup], BackupFiles.FindIn(_files.Path));
         Assert.Empty(_warnings);
 
-        // A name that is taken is refused before anything is read, and what is there stays.
+        // An existing file name is refused before the download, and the existing backup is kept.
         Assert.Equal("SnapshotUnwritable", await RefusalAsync(cluster, new FakeHealth(), backup.Path));
         File.AppendAllText(backup.Path, "more");
         File.Delete(Path.Combine(folder, "ca.crt"));
@@ -177,7 +177,7 @@ public sealed class ClusterBackupTests : IDisposable
             return file.WriteAsync(Data).AsTask();
         });
 
-        // The leader, infra0, is asked first, and only it has its data.
+        // The first download is from the leader, infra0, whose data differs from that of the others.
         EtcdBackup backup = await TakeAsync(
             cluster,
             health with { Hash = (m, _) => new(m.Name == "infra0" == (requested == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1) },
@@ -247,7 +247,7 @@ public sealed class ClusterBackupTests : IDisposable
         Save(cluster["infra1"], "c-2026-12-23T080000Z-r2.db", [.. Data[..^1], (byte)~Data[^1]]);
         Save(cluster["infra1"], "notes.db", Data);
 
-        // One that is whole is wanted.
+        // The newest backup is damaged, so the download continues until it has a valid one.
         EtcdBackup newest = (await BringAsync(cluster, 1))[0];
         Assert.Equal(("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)), (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
         Wording.Approve(_warnings);

@@ -4,7 +4,7 @@ using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.Backup;
 
-/// <summary>Snapshots that the standard tools have compressed (F12).</summary>
+/// <summary>Snapshots that the standard tools have compressed.</summary>
 [Integration]
 public sealed class OpenSnapshotTests : IDisposable
 {

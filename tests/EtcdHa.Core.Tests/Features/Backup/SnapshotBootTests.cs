@@ -7,11 +7,11 @@ using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Backup;
 
-/// <summary>Real snapshots given to an etcd that is started beside a running one, on a host made of this machine's own shell.</summary>
+/// <summary>Starts a temporary etcd from real snapshots beside a running member, on a test host.</summary>
 [Integration]
 public sealed class SnapshotBootTests : IDisposable
 {
-    // The oldest: every newer etcd starts with it, too.
+    // The oldest version, because every newer etcd can also start from it.
     private const string Snapshots = "snapshots/3.4.23/";
 
     private readonly TestCa _ca = new();

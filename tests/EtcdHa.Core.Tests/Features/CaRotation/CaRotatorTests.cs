@@ -26,7 +26,7 @@ public sealed class CaRotatorTests
     public void The_key_on_a_host_is_kept_as_the_old_key_only_before_the_new_CA_has_signed(EtcdCaRotationPhase? begun, bool isRollback, bool isKept)
         => Assert.Equal(isKept, Phases(new() { Begun = begun, HasOldKey = false }, new() { IsRollback = isRollback }).Any(p => p.Id == "keep-old-key"));
 
-    // The passes of a rollback count from the new CA to the old one, so Trust is the rollback of an interrupted Drop.
+    // A rollback runs the passes from the new CA to the old one, so its TrustBoth undoes an interrupted RemoveOldCa.
     [Theory]
     [Integration]
     [InlineData(null, false, false, true)]

@@ -25,7 +25,7 @@ public sealed class ClientConnectionsTests
         Assert.Equal(["infra0", "infra1"], members);
     }
 
-    // By the kernel's real tables.
+    // Reads the kernel's real socket tables.
     [Integration]
     [Theory]
     [InlineData("127.0.0.1")]

@@ -11,7 +11,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Certificates;
 
-/// <summary>Certificates in the files of a real shell's host, and as a real etcd serves them.</summary>
+/// <summary>Inspects the certificate files of a test host, and the certificates that a real etcd serves.</summary>
 [Integration]
 public sealed class CertificateInspectorTests : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class CertificateInspectorTests : IDisposable
 
     public void Dispose() => _ca.Dispose();
 
-    // The process reads other files than the page's, as one does that was started before these were placed.
+    // etcd reads other files than those at the kubeadm guide's paths. This imitates an etcd that was started before a renewal.
     [Fact]
     public async Task Fault33_A_renewed_file_beside_a_process_that_serves_another_is_told_with_both_serial_numbers()
     {
@@ -147,7 +147,7 @@ public sealed class CertificateInspectorTests : IDisposable
         Assert.Equal((EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true), (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasMatchingKey));
     }
 
-    // A member that allows TLS 1.2 only refuses a client without a certificate before the handshake is done.
+    // With TLS 1.2, a member refuses a client without a certificate before the handshake completes.
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
@@ -196,7 +196,7 @@ public sealed class CertificateInspectorTests : IDisposable
         return [.. rows];
     }
 
-    // The page's files, all right.
+    // A host with valid files at the kubeadm guide's paths.
     private async Task<TestHost> HostAsync(string address)
     {
         TestHost host = await TestHost.CreateAsync();

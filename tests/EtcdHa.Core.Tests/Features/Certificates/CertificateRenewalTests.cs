@@ -78,7 +78,7 @@ public sealed class CertificateRenewalTests
         await PeerCertificate.RequireValidAsync(cluster[0].Session, valid, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
     }
 
-    // The key is there and its certificate is not yet, as after a power cut between the two.
+    // The host has the new key and the old certificate, as after a power cut between the two writes.
     [Fact]
     public async Task Fault35_A_key_without_its_certificate_and_a_folder_half_written_are_made_right_by_the_next_run()
     {
@@ -127,7 +127,7 @@ public sealed class CertificateRenewalTests
         Assert.False(Directory.Exists(cluster[0]["/etc/kubernetes/other"]));
     }
 
-    // The open streams of a member live on, so that only its restart would show it.
+    // A member's open peer streams keep working, so the rejection would show only at its next restart.
     [Fact]
     public async Task A_peer_certificate_that_the_others_would_refuse_does_not_come_to_its_host()
     {
@@ -212,7 +212,7 @@ public sealed class CertificateRenewalTests
         File.Delete(cluster.Folder.CaKeyPath);
         await cluster.Folder.Requests(cluster.Topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
 
-        // What is there is what the host has: keys and requests are new, and stay until they are answered.
+        // The staged certificates are those of the host, so new keys and CSRs are created. They are kept until they are signed.
         MemberRenewal found = await cluster.LookAsync();
         Assert.Equal(RenewalSource.Requests, found.Source);
         Assert.All(await cluster.RequestAsync(found), r => Assert.Equal(EtcdChange.Updated, r.Status));

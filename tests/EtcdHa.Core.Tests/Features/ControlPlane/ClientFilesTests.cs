@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.ControlPlane;
 
-/// <summary>An API server's client files really copied by a control plane host's shell.</summary>
+/// <summary>Copies an API server's client files to a test host with the real scripts.</summary>
 [Integration]
 public sealed class ClientFilesTests
 {

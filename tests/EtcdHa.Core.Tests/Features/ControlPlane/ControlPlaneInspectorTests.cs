@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.ControlPlane;
 
-/// <summary>What a control plane's host tells of the etcd it uses, asked of a real shell.</summary>
+/// <summary>Queries a test host for the etcd settings of its API server.</summary>
 [Integration]
 public sealed class ControlPlaneInspectorTests
 {

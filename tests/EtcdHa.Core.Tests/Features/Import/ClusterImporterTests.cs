@@ -15,7 +15,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Import;
 
-/// <summary>A cluster that runs, found again from one host by the real scripts; etcd's own list is the test's.</summary>
+/// <summary>Imports a running cluster from one host with the real scripts. The test supplies etcd's member list.</summary>
 [Integration]
 public sealed class ClusterImporterTests
 {
@@ -77,7 +77,7 @@ public sealed class ClusterImporterTests
         var missing = await Assert.ThrowsAsync<EtcdCertificateException>(() => ImportAsync(cluster, includeAuthorityKey: true));
         Assert.Equal("HostCaKeyNotFound", missing.ErrorId);
 
-        // No etcd reads it: who keeps it elsewhere has nothing to do.
+        // etcd does not read the CA key, so a cluster without the key on any host needs no change.
         Directory.Delete(cluster.StagingPath, recursive: true);
         found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
         Assert.Equal("none", found.Topology.CaKeyHost);
@@ -283,7 +283,7 @@ public sealed class ClusterImporterTests
     private static void Stage(ImportedCluster found, string path)
         => new ImportedStaging(new(path), found.Topology, found.Certificates, Assert.Fail).Write(DateTimeOffset.UtcNow);
 
-    // From the last host.
+    // Imports from the last member's host.
     private static async Task<ImportedCluster?> ImportAsync(TestCluster cluster, bool includeAuthorityKey = false, MemberList? list = null)
     {
         string address = cluster.Topology.Members[^1].Address;

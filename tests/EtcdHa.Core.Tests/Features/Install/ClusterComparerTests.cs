@@ -8,7 +8,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>A host that is right but for what a test does to it, compared for real. No etcd runs on it.</summary>
+/// <summary>Compares an installed test host with its topology, after each test has changed something. No etcd runs on the host.</summary>
 [Integration]
 public sealed class ClusterComparerTests
 {
@@ -56,7 +56,7 @@ public sealed class ClusterComparerTests
         cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
         Assert.Contains("Manifest /etc/kubernetes/manifests/etcd.yaml: ", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
 
-        // What would repaint the terminal, written as YAML escapes it.
+        // An escape sequence that would clear the terminal, in YAML notation.
         cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("- --snapshot-count=10000", "- \"--snapshot-count=\\e[2J\"", StringComparison.Ordinal), "600");
         Assert.Equal("ManifestFlag --snapshot-count: \uFFFD[2J, expected 10000", (await CompareAsync(cluster))[0]);
 

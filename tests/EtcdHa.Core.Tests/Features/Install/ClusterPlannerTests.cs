@@ -14,7 +14,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>Plans of a host that is really looked at.</summary>
+/// <summary>Plans for a test host that the real scripts inspect.</summary>
 [Integration]
 public sealed class ClusterPlannerTests
 {
@@ -122,7 +122,7 @@ public sealed class ClusterPlannerTests
         Assert.Equal("HostCaMismatch", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
     }
 
-    // The wrong folder, or a lost one: certificates of a new CA would end the cluster that runs.
+    // The staging folder is the wrong one, or was lost. Certificates from a new CA would break the running cluster.
     [Fact]
     public async Task Fault14_A_host_with_an_authority_has_no_plan_from_a_staging_folder_without_one()
     {

@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>Plans of three hosts: what is done together, what one after the other, and what is not done any more when something fails.</summary>
+/// <summary>Installations on three hosts: what runs in parallel, what runs in sequence, and what is skipped after a failure.</summary>
 [Integration]
 public sealed class InstallProcedureClusterTests
 {
@@ -35,7 +35,7 @@ public sealed class InstallProcedureClusterTests
 
         EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
 
-        // Its old manifest is put back, so that it was restarted twice.
+        // The rollback of its manifest restarts infra1 a second time.
         Assert.Equal(["infra1", "infra1"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value).ErrorId);
@@ -70,7 +70,7 @@ public sealed class InstallProcedureClusterTests
         Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Cause(cluster).Value).ErrorId);
     }
 
-    // Such as after a quota of a few bytes: all endpoints answer, and no write is taken.
+    // For example, after a quota of a few bytes was set: all endpoints respond, but every write fails.
     [Fact]
     public async Task A_new_alarm_brings_the_old_manifest_back_and_no_other_member_is_touched()
     {

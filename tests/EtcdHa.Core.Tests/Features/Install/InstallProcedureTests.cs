@@ -6,7 +6,7 @@ using EtcdHa.Core.Tests.Transport.Ssh;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>Plans really run on a host, the staging folder included.</summary>
+/// <summary>Runs plans on a test host and a real staging folder.</summary>
 [Integration]
 public sealed class InstallProcedureTests
 {
@@ -116,7 +116,8 @@ public sealed class InstallProcedureTests
         Assert.False(File.Exists(cluster.Host[MemberSteps.ManifestPath]));
     }
 
-    // Every step in turn, none skipped: the workstation ends just before it, or just after it, and the same plan is run again.
+    // The run is interrupted just before or just after each step in turn, and the same plan is run again. Only the soak tier tries every
+    // step.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -139,7 +140,7 @@ public sealed class InstallProcedureTests
             Assert.True(await Record.ExceptionAsync(() => cluster.RunAsync(plan, Cut)) is null or EtcdClusterException);
             cluster.Failures.Clear();
 
-            // What was placed together with an earlier step is done when its turn comes.
+            // A file that was placed together with an earlier step no longer has a step of its own.
             Assert.True(reached || after, $"{target} was not reached");
             Assert.Empty(cluster.Host.StagingDirectories);
         }

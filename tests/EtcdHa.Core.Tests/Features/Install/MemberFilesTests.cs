@@ -11,7 +11,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>A member's files really copied and really checked by the host's shell and openssl.</summary>
+/// <summary>Copies a member's files to a test host, and checks them with the host's shell and openssl.</summary>
 [Integration]
 public sealed class MemberFilesTests
 {
@@ -280,7 +280,7 @@ public sealed class MemberFilesTests
 
     private static string KeyText(string name) => Encoding.ASCII.GetString(Staged.Single(f => f.RelativePath == name).Content.Span);
 
-    // The key as it is, and the middle of it in base64 whatever stands before it.
+    // Returns a part of the key as plain text, and in base64 at each of the three possible alignments.
     private static IEnumerable<string> Encodings(StagedFile key)
     {
         string line = Encoding.ASCII.GetString(key.Content.Span).Split('\n')[1];

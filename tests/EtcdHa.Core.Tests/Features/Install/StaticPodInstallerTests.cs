@@ -10,7 +10,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Install;
 
-/// <summary>The manifest really placed.</summary>
+/// <summary>Places the manifest on a test host with the real scripts.</summary>
 [Integration]
 public sealed class StaticPodInstallerTests
 {

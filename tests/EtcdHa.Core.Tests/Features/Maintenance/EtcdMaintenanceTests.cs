@@ -9,7 +9,7 @@ using Google.Protobuf;
 
 namespace EtcdHa.Core.Tests.Features.Maintenance;
 
-/// <summary>Real members run full, and lose agreement about their data.</summary>
+/// <summary>Real members whose databases become full or inconsistent.</summary>
 [Integration]
 public sealed class EtcdMaintenanceTests
 {
@@ -24,7 +24,7 @@ public sealed class EtcdMaintenanceTests
         EtcdTopology topology = cluster.Topology;
         await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
-            // One key, written over and over: almost all of it is history.
+            // One key is overwritten repeatedly, so almost all of the database is history.
             EtcdClusterException full = await Assert.ThrowsAsync<EtcdClusterException>(async () =>
             {
                 for (int i = 0; i < 100; i++)
@@ -127,7 +127,7 @@ public sealed class EtcdMaintenanceTests
             Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
-            // Without a good one it would be one hash against another.
+            // Removing a good member would leave two different hashes without a majority.
             ClusterView view = await quorumGuard.ObserveAsync([], Token);
             refused = await Assert.ThrowsAsync<EtcdClusterException>(() => RemoveAsync(topology.Members[2]));
             Assert.Equal(EtcdQuorumReason.DataCorrupt, Assert.IsType<EtcdQuorumDecision>(refused.Subject).Reason);

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Tests.Features.Membership;
 [Integration]
 public sealed class ClusterMembershipTests
 {
-    // Another run replaced the member while this one asked; or the new member's address is one of an old member's host.
+    // This happens if another run replaced the member during the prompt, or if the new member's address belongs to an old member's host.
     [Fact]
     public async Task A_host_is_cleared_only_once_the_cluster_has_no_member_with_its_data()
     {
@@ -38,7 +38,7 @@ public sealed class ClusterMembershipTests
         Assert.Equal(EtcdChange.MovedAside, (await membership.ClearHostAsync(isForGood: false, token))?.Status);
         Assert.False(File.Exists(cluster.Host[wal]));
     }
-    // Each member's address is right for itself, and of a cluster whose addresses all change none finds another.
+    // Each move is valid by itself, but if all addresses change at once, no member finds its peers.
     [Fact]
     public async Task Fault57_While_another_run_moves_a_member_none_is_moved()
     {
@@ -89,7 +89,7 @@ public sealed class ClusterMembershipTests
         Assert.Equal("ForceNewClusterSet", error.ErrorId);
     }
 
-    // The first member's host has its manifest and its data.
+    // Gives the first member's host a manifest and data, and returns the path of the WAL file.
     private static async Task<string> GiveDataAsync(TestCluster cluster)
     {
         cluster.Host.Unit();

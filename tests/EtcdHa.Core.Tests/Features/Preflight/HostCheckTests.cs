@@ -9,7 +9,7 @@ using static EtcdHa.Core.Tests.Features.Preflight.Told;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>The checks of what one host tells in a line or two.</summary>
+/// <summary>The preflight checks that need only a few lines of output from one host.</summary>
 public sealed class HostCheckTests
 {
     [Theory]

@@ -8,7 +8,7 @@ using EtcdHa.Core.Tests.Host.DataDirectory;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>One host, and every fault of it that can be made here for real.</summary>
+/// <summary>Runs the preflight on one test host, with every fault that can be injected on this machine.</summary>
 [Integration]
 public sealed class HostPreflightTests : PreflightTest
 {

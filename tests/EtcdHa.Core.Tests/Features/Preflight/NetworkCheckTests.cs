@@ -6,7 +6,7 @@ using static EtcdHa.Core.Tests.Features.Preflight.Told;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>Ports and who holds them, connections between hosts, clocks, images: what is judged across hosts.</summary>
+/// <summary>The checks of ports and their processes, connections between hosts, and images.</summary>
 public sealed class NetworkCheckTests
 {
     private const string Etcd = "sockets|\nss|LISTEN 0 4096 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))\nprocess|101|cri-containerd-ab.scope|etcd\netcd|101|name|infra0\netcd|101|data-dir|/var/lib/etcd";

@@ -3,7 +3,9 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>Two hosts: what one has does not hide what the other has, and real connections between them.</summary>
+/// <summary>
+/// Runs the preflight on two test hosts, with real connections between them. A failure of one host must not hide the other's results.
+/// </summary>
 [Integration]
 public sealed class PreflightBetweenHostsTests : PreflightTest
 {

@@ -8,14 +8,14 @@ using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>Runs the whole preflight with its real scripts on hosts made of this machine, whose addresses are loopback ones.</summary>
+/// <summary>Runs the whole preflight with its real scripts on test hosts with loopback addresses.</summary>
 public abstract class PreflightTest
 {
     private protected static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
     private static int _ports = RandomNumberGenerator.GetInt32(3000);
 
-    /// <summary>Two members at loopback addresses, with ports nobody uses.</summary>
+    /// <summary>Two members at loopback addresses, with unused ports.</summary>
     private protected static EtcdTopology NewCluster()
     {
         string net = $"127.{RandomNumberGenerator.GetInt32(16, 250)}.{RandomNumberGenerator.GetInt32(1, 250)}";
@@ -41,7 +41,7 @@ public abstract class PreflightTest
     private protected static EtcdHostCheck[] Of(IEnumerable<EtcdHostCheck> rows, EtcdHostCheckKind check, int? member = null)
         => [.. rows.Where(r => r.Check == check && (member is null || r.Member.Name == $"infra{member}"))];
 
-    /// <summary>The host's paths with everything but the times of directories, which a probe that came and went changes.</summary>
+    /// <summary>Lists the host's files without the times of directories, which a temporary probe file changes.</summary>
     private protected static string[] Paths(TestHost host)
         => [.. host.Snapshot().Split('\n').Select(l => l.Split(' ')).Select(f => f is [_, "d", ..] ? string.Join(' ', f[..5]) : string.Join(' ', f)).Order()];
 

@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>The listener's life, apart from the check it serves.</summary>
+/// <summary>Starts and stops the temporary listener, without the reachability check that uses it.</summary>
 [Integration]
 public sealed class TemporaryListenerTests : PreflightTest
 {

@@ -8,7 +8,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
-/// <summary>What a host told, as literals: a check is a function of it.</summary>
+/// <summary>Builds host responses from literals, and asserts the results of the checks that evaluate them.</summary>
 internal static class Told
 {
     public const string Host = "ubuntu@10.0.0.6";
@@ -19,7 +19,7 @@ internal static class Told
 
     private static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
-    /// <summary>infra0 of the page's cluster in Kubernetes 1.33, built with a token.</summary>
+    /// <summary>infra0 of the kubeadm guide's cluster, with Kubernetes 1.33 and a token.</summary>
     public static PreflightSubject Subject(PreflightOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
     {
         EtcdTopology topology = Samples.Page("v1.33.13") with { InitialClusterToken = "this-build" };
@@ -49,7 +49,7 @@ internal static class Told
 
     public static PathState File(string sha256 = "00") => new(PathKind.File, "root:root", 0x180, sha256, 0);
 
-    /// <summary>A result in one line, severity and finding. Whatever is wrong has a remedy.</summary>
+    /// <summary>Formats a result as its severity and finding. Also asserts that a warning or an error has a remedy.</summary>
     public static string Line(CheckResult result)
     {
         Assert.True(result.Severity < EtcdCheckSeverity.Warning || result.Remedy.Length > 0, result.Finding);

@@ -12,7 +12,7 @@ using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
-/// <summary>Whom a restore leaves alone, what it takes, and what it proves.</summary>
+/// <summary>Which clusters and sources a restore refuses, and what it verifies.</summary>
 public sealed class ClusterRestoreTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -8,7 +8,7 @@ using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
-/// <summary>What a restore does with the files of a host made of this machine's own shell.</summary>
+/// <summary>The file operations of a restore, on a test host.</summary>
 [Integration]
 public sealed class DataRestorerTests
 {

@@ -5,7 +5,7 @@ using static EtcdHa.EtcdClusterState;
 
 namespace EtcdHa.Core.Tests.Features.Status;
 
-/// <summary>The states, by the arithmetic of the quorum, and what is told beside them.</summary>
+/// <summary>The cluster state for each combination of member states, and the details that the status reports with it.</summary>
 public sealed class ClusterStatusTests
 {
     internal static readonly DateTimeOffset Now = new(2026, 12, 23, 8, 0, 0, TimeSpan.Zero);
@@ -28,8 +28,7 @@ public sealed class ClusterStatusTests
         CertificateNotAfter = Now.AddDays(300),
     };
 
-    // S serves, N does not, ? could not be asked, L was reached and has no leader, T has one and did not
-    // answer in time.
+    // S is healthy, N is not, and ? could not be queried. L was reached and has no leader. T has a leader, but timed out.
     [Theory]
     [InlineData("SSS", Ok, 1)]
     [InlineData("SSSSS", Ok, 2)]

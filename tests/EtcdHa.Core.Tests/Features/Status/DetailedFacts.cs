@@ -36,7 +36,9 @@ internal static class DetailedFacts
         return facts.With(ClusterView.NotQueried(facts.Topology, "no client certificate"));
     }
 
-    /// <summary>Every section of the report has rows, and the texts that come from hosts and files are all the same one.</summary>
+    /// <summary>
+    /// Facts that give every section of the report rows. Every string that comes from a host or a file is the given text.
+    /// </summary>
     public static ClusterFacts Filled(string text)
     {
         ClusterFacts facts = Healthy();

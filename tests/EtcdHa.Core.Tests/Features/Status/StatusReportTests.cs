@@ -67,7 +67,7 @@ public sealed partial class StatusReportTests
             StatusReport.For(EtcdStatusFormat.Prometheus, [Right with { Time = Right.Time.AddMinutes(1) }, ClusterStatusTests.Status("NNN", "production")])
                 .Text.Split('\n'));
 
-    // Scripts read these keys: one may be added, none renamed.
+    // Scripts read these keys. A key may be added, but never renamed.
     [Fact]
     public void JSON_has_the_same_keys_whatever_is_known()
     {
@@ -99,7 +99,7 @@ public sealed partial class StatusReportTests
         Assert.Equal(inspectsHosts, lines.Any(line => line.StartsWith("      Get-EtcdCluster ", StringComparison.Ordinal)));
     }
 
-    // As Prometheus' exposition_formats has it, for gauges.
+    // The syntax of gauges in Prometheus' exposition_formats.
     [GeneratedRegex(@"^(# HELP [a-z_]+ [^\\\n]+|# TYPE [a-z_]+ gauge|[a-z_]+\{([a-z]+=""(\\[\\""n]|[^\\""\n])*"",?)+\} -?[0-9.]+(E[+-]?\d+)?)$")]
     private static partial Regex Line();
 }

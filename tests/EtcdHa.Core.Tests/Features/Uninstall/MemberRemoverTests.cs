@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Uninstall;
 
-/// <summary>A member really taken off a host made of this machine's own shell.</summary>
+/// <summary>Removes a member from a test host with the real scripts.</summary>
 [Integration]
 public sealed class MemberRemoverTests
 {
@@ -17,7 +17,7 @@ public sealed class MemberRemoverTests
 
     private static readonly TimeSpan Wait = HangGuard.Limit;
 
-    // Directory and ports of its own: another test's etcd at the usual ones would count as this member's.
+    // A unique data directory and unusual ports. With the defaults, another test's etcd would count as this member's.
     private readonly EtcdTopology _topology =
         Samples.Page() with { DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
 

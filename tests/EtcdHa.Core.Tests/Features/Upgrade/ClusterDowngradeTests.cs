@@ -14,7 +14,7 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Tests.Features.Upgrade;
 
-/// <summary>Members that answer as etcd 3.6 does while it goes back to 3.5; Debian has none.</summary>
+/// <summary>Scripted members that respond like etcd 3.6 during a downgrade to 3.5. Debian has no etcd 3.6.</summary>
 [Integration]
 public sealed class ClusterDowngradeTests : IAsyncLifetime
 {
@@ -120,7 +120,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         File.WriteAllText(path, text);
     }
 
-    // One member after the other sees that its data must be older.
+    // The members switch to the older storage version one after the other.
     private byte[] Status(int member)
     {
         bool isOld = _isEnabled && ++_looks[member] > member;

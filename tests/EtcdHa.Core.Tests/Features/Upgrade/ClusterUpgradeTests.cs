@@ -84,7 +84,7 @@ public sealed class ClusterUpgradeTests
         Assert.DoesNotContain(back.Evaluate().Concat(on.Evaluate()), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
-    // etcd 3.5 tells nothing of a downgrade, and ends it once it leads.
+    // etcd 3.5 does not report a downgrade, and ends the downgrade when it becomes the leader.
     [Theory]
     [InlineData(false, false, "3.5.33-0")]
     [InlineData(true, false, "3.6.14-0")]
@@ -102,7 +102,7 @@ public sealed class ClusterUpgradeTests
         Assert.Null(ClusterUpgrade.RollbackTarget(View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.5.33"), wasBegun));
     }
 
-    // The third member is held, and what it runs is where the way back leads.
+    // The third member is held, so its version is the rollback target.
     [Theory]
     [InlineData("3.5.30", "3.5.16")]
     [InlineData("3.5.16", "3.5.30")]
@@ -123,7 +123,7 @@ public sealed class ClusterUpgradeTests
         EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, isDown));
         Assert.Equal(held + "-0", before.ImageTag);
 
-        // A way back that is interrupted does not turn round.
+        // An interrupted rollback keeps its direction.
         Assert.Equal(isDown, new ClusterUpgrade(view, before, "/staging").IsDowngradeDirection(isDown));
     }
 
@@ -153,7 +153,7 @@ public sealed class ClusterUpgradeTests
         Assert.Null(ClusterUpgrade.RollbackTarget(View("3.5.32", "3.5.32", "3.5.32"), false));
     }
 
-    // Its host has the manifest of 3.5.32, and the topology's file may be as old as the others.
+    // The member that is down has the manifest of 3.5.32. The topology file may have either version.
     [Theory]
     [InlineData("3.4.23-0")]
     [InlineData("3.5.32-0")]
@@ -167,7 +167,7 @@ public sealed class ClusterUpgradeTests
         Assert.Equal("3.4.23-0", before.ImageTag);
         Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), UpgradeCheckKind.Health).Severity);
 
-        // It may be starting still: who goes on waits for that, and then it bars the way.
+        // The member may still be starting. Resuming the upgrade waits for it, and is refused if it stays down.
         var onwards = new ClusterUpgrade(view, UpgradePath.Desired(view.Quorum.Topology, "3.5.32", null), "/staging");
         Assert.Equal((null, "infra0"), (new ClusterUpgrade(view, before, "/staging").Starting?.Name, onwards.Starting?.Name));
         Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, UpgradeCheckKind.Health).Severity);

@@ -11,11 +11,11 @@ public sealed class UpgradePathTests
     [InlineData("v1.30.14", "v3.4.23", "3.5.30", null, "v1.30.14 v3.5.30")]
     [InlineData("v1.30.14", "3.5.16-0", "3.5.30-custom", null, "v1.30.14 3.5.30-custom")]
 
-    // Between stands the newest patch that kubeadm installs, unless etcd asks for a newer one.
+    // An intermediate hop uses the newest patch release that kubeadm installs, unless etcd requires a newer one.
     [InlineData("v1.16.15", "3.3.15-0", "3.5.16", null, "v1.16.15 3.4.13-0", "v1.16.15 3.5.16-0")]
     [InlineData("v1.34.10", "3.5.24-0", "3.6.14", null, "v1.34.10 3.5.32-0", "v1.34.10 3.6.14-0")]
 
-    // First etcd, then the manifest; but before an etcd that does not start with the old one.
+    // etcd is upgraded before the manifest, unless the new etcd does not start with the old manifest.
     [InlineData("v1.30.14", "3.4.23-0", null, "v1.33.13", "v1.30.14 3.5.24-0", "v1.33.13 3.5.24-0")]
     [InlineData("v1.33.13", "3.5.24-0", null, "v1.37.1", "v1.33.13 3.5.32-0", "v1.33.13 3.6.11-0", "v1.37.1 3.6.11-0", "v1.37.1 3.7.0-0")]
     [InlineData("v1.36.3", "3.6.8-0", null, "v1.36.5", "v1.36.3 3.6.8-0", "v1.36.5 3.6.8-0")]
@@ -37,7 +37,7 @@ public sealed class UpgradePathTests
         Assert.Equal(["3.6.14-0", "3.7.1-0"], links.Select(l => l.ImageTag));
     }
 
-    // The manifest of 1.36 does not do for etcd 3.5, and one for both would bring members that have it already up again.
+    // The manifest of 1.36 does not work with etcd 3.5. A separate hop for the manifest would upgrade members that already run 3.5.
     [Theory]
     [InlineData("3.6.14")]
     [InlineData("3.5.33")]
@@ -53,7 +53,7 @@ public sealed class UpgradePathTests
     public void A_registry_of_ones_own_has_its_own_tags()
         => Assert.Equal("3.5.24", UpgradePath.Desired(Topology("v1.33.13", "3.5.16") with { ImageRepository = "mirror" }, "3.5.24", null).ImageTag);
 
-    // etcd 3.6 knows both names, and ends at both together.
+    // etcd 3.6 knows both names, and exits if both are set.
     [Fact]
     public void An_argument_gets_the_name_that_the_manifest_has()
     {
@@ -72,7 +72,7 @@ public sealed class UpgradePathTests
         "experimental-compact-hash-check-enabled=true", "experimental-initial-corrupt-check=true")]
     [InlineData("3.4.23", "3.5.24", "snapshot-count=9", "snapshot-count=9")]
 
-    // What has no name there stays, and is refused by the rules.
+    // A flag without an equivalent is kept, and the topology rules then refuse it.
     [InlineData("3.4.23", "3.5.24", "debug=true", "debug=true")]
     public void Arguments_get_the_names_that_the_new_etcd_knows(string from, string to, string argument, params string[] then)
     {
@@ -82,7 +82,7 @@ public sealed class UpgradePathTests
         Assert.Equal(then, desired.ExtraArgs.Select(a => $"{a.Name}={a.Value}"));
     }
 
-    // An argument replaces kubeadm's of the same name, which checks the data before a start.
+    // An extra argument replaces kubeadm's feature-gates flag, which enables the corruption check at startup.
     [Fact]
     public void A_feature_gate_keeps_those_that_were_set_beside_it()
     {

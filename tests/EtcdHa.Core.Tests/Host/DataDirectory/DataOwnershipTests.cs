@@ -16,7 +16,7 @@ public sealed class DataOwnershipTests
         Assert.Equal(new(EtcdDataOwner.None, ""), Judge(Cluster, 0, new("/var/lib/etcd", true, false, null, null)));
     }
 
-    // The founder of a cluster that grew since is still the same member.
+    // The member that bootstrapped a cluster is still recognized after the cluster has grown.
     [Fact]
     public void Data_with_the_bootstrap_IDs_of_the_topology_belongs_to_the_member()
     {

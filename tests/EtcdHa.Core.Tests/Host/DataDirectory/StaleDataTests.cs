@@ -6,14 +6,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.DataDirectory;
 
-/// <summary>Data that lies where a member is to be started.</summary>
+/// <summary>Installing a member on a host whose data directory is not empty.</summary>
 [Integration]
 public sealed class StaleDataTests
 {
-    // Other etcd processes of this machine do not use it.
+    // The path is unique, so that no other etcd process on this machine uses it.
     private static readonly string Data = $"/var/lib/etcd-{Guid.NewGuid():N}";
 
-    // The real log's member is infra0 of the page's cluster with this token.
+    // The WAL in WalBytes belongs to infra0 of the kubeadm guide's cluster with this token.
     private static readonly EtcdTopology Own = Samples.Page() with { InitialClusterToken = WalBytes.Token, DataDirectory = Data };
     private static readonly EtcdTopology Another = Own with { InitialClusterToken = "another" };
 

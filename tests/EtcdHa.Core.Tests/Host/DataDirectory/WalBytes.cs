@@ -3,8 +3,8 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Tests.Host.DataDirectory;
 
 /// <summary>
-/// The first 256 bytes that etcd 3.4.23 and 3.5.30 both wrote for infra0 at https://10.0.0.6:2380, the one founder of a cluster with the
-/// token <c>this-build</c>; their logs named the IDs.
+/// The first 256 bytes of the WAL that etcd 3.4.23 and 3.5.30 both wrote for infra0 at https://10.0.0.6:2380. That member bootstrapped a
+/// cluster alone, with the token <c>this-build</c>. The IDs come from etcd's log output.
 /// </summary>
 internal static class WalBytes
 {

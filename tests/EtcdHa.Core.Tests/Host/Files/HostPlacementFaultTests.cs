@@ -5,7 +5,7 @@ using EtcdHa.Core.Tests.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Files;
 
-/// <summary>Placement under faults: at every final path there is the old or the new file, whole, and no staging directory.</summary>
+/// <summary>After any fault, every final path has the complete old or new file, and no staging directory remains.</summary>
 [Integration]
 public sealed class HostPlacementFaultTests
 {
@@ -46,7 +46,7 @@ public sealed class HostPlacementFaultTests
         HostState state = await host.Session.ObserveAsync([Key], TestContext.Current.CancellationToken);
         IReadOnlyList<StepChange> changes = StepComparer.Compare([Key], state);
 
-        // sshd closes both pipes when the connection is gone; the script writes its complaint only then.
+        // sshd closes both pipes when the connection drops. The delay makes the script write its error after that.
         host.Install("sha256sum", "sleep 0.5; echo wrong");
         host.Install("sudo", File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "env", StringComparison.Ordinal).TrimEnd() + " 2>&1 | head -n 2");
 
@@ -156,7 +156,7 @@ public sealed class HostPlacementFaultTests
         host.Install("sudo", File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "exec setsid --wait env", StringComparison.Ordinal));
         host.Install("mkdir", "/usr/bin/mkdir \"$@\"; case $* in *.etcdha.*) kill -TERM 0; sleep 0.2 ;; esac");
 
-        // Another one while it cleans up, as sudo passes them on.
+        // More signals arrive during the cleanup, because sudo forwards them.
         host.Install("rm", "case $* in *']') ;; *.etcdha.*) kill -TERM 0; kill -HUP 0 ;; esac; exec /usr/bin/rm \"$@\"");
         await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
         await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);

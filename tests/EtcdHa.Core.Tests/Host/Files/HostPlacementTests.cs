@@ -4,7 +4,7 @@ using EtcdHa.Core.Features.Preflight;
 
 namespace EtcdHa.Core.Tests.Host.Files;
 
-/// <summary>Directories and files really placed by /bin/sh.</summary>
+/// <summary>Places directories and files with a real /bin/sh.</summary>
 [Integration]
 public sealed class HostPlacementTests
 {
@@ -132,7 +132,7 @@ public sealed class HostPlacementTests
         Assert.Equal("precious", host.Read("/etc/precious"));
     }
 
-    // Code in the SSH user's account exchanges the stage the moment it is made.
+    // An attacker in the SSH user's account replaces the staging directory as soon as it is created.
     [Fact]
     public async Task Root_writes_through_no_link_that_the_SSH_user_puts_into_the_home()
     {
@@ -266,7 +266,7 @@ public sealed class HostPlacementTests
     private static FileStep Step(string path, string content, int mode)
         => new(path, Encoding.UTF8.GetBytes(content), HostStep.RootOwner, mode, "/etc/kubernetes/pki");
 
-    // command -v finds nothing when the program is a mask in the namespace: an unreadable, non-executable file over it.
+    // Mounts /dev/null over getent, so that `command -v` does not find it.
     private static void HideGetent(TestHost host)
         => host.Around("mount --bind /dev/null /usr/bin/getent && ! command -v getent >/dev/null");
 }

@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;
 
-/// <summary>The real scripts with programs that note their arguments and keep one image.</summary>
+/// <summary>Runs the real scripts against fake image tools that log their arguments and store one image.</summary>
 [Integration]
 public sealed class ImagePullerTests : IDisposable
 {
@@ -215,7 +215,7 @@ public sealed class ImagePullerTests : IDisposable
 
     private static IEnumerable<string> Pulls(TestHost host) => Calls(host).Where(call => call.Contains(" pull ", StringComparison.Ordinal));
 
-    // An image is there once it was pulled.
+    // The fake tool lists the image after the first pull.
     private static void Install(TestHost host, string tool) => host.Install(tool, $$"""
         echo "{{tool}} $*" >> {{host.Root}}/{{tool}}.log
         case $* in

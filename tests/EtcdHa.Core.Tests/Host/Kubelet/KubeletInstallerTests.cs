@@ -8,7 +8,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;
 
-/// <summary>The kubelet's configuration really placed, with systemctl and journalctl that answer as told.</summary>
+/// <summary>Places the kubelet's files on a test host with a fake systemctl and journalctl.</summary>
 [Integration]
 public sealed class KubeletInstallerTests
 {
@@ -388,7 +388,7 @@ public sealed class KubeletInstallerTests
     // A process with a kubelet's arguments.
     private static HostProcess Kubelet(TestHost host, params string[] arguments) => host.Start(["/bin/sh", "-c", "read -r line; :", "kubelet", .. arguments]);
 
-    // The process was there before the test began, however long that took; a kubelet that was restarted is younger than its files.
+    // The fake kubelet starts before its files are written. Backdate the files, because a restarted kubelet is newer than they are.
     private static void MakeOlder(TestHost host, params string[] files)
         => Array.ForEach(files, file => File.SetLastWriteTimeUtc(host[file], DateTime.UtcNow.AddMinutes(-10)));
 

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;
 
-/// <summary>The real script on a host whose sockets, programs and configuration files are the test's.</summary>
+/// <summary>Runs the real script on a host with fake runtime sockets, programs and configuration files.</summary>
 [Integration]
 public sealed class KubeletLookTests : IDisposable
 {
@@ -39,7 +39,7 @@ public sealed class KubeletLookTests : IDisposable
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
     }
 
-    /// <summary>What real containerds make of golden/containerd/config.toml, each in the form of its version.</summary>
+    /// <summary>Each golden file is the dump of golden/containerd/config.toml by that containerd version.</summary>
     [Theory]
     [InlineData("1.4.13", "/usr/bin/dash")]
     [InlineData("1.6.20", "/usr/bin/busybox")]
@@ -59,7 +59,7 @@ public sealed class KubeletLookTests : IDisposable
         Assert.DoesNotContain("username", Answer(host), StringComparison.Ordinal);
     }
 
-    /// <summary>What Debian's containerds dumped with a folder of golden/containerd as their /etc/containerd.</summary>
+    /// <summary>Each golden file is the dump by a Debian containerd that had the folder as its /etc/containerd.</summary>
     [Theory]
     [InlineData("dotted", "1.7.24", "systemd", "registry.example/pause:3.9")]
     [InlineData("imports", "1.7.24", "systemd", "registry.example/pause:3.9")]
@@ -76,7 +76,7 @@ public sealed class KubeletLookTests : IDisposable
 
         Assert.Equal((driver, image), (dumped.ServesCri ? dumped.CgroupDriver : null, dumped.SandboxImage));
 
-        // Our own reading, for hosts that give no dump, knows neither imports nor the default image.
+        // Without a dump, EtcdHa parses the file itself. That parser knows neither imports nor the default image.
         if (!folder.StartsWith("imports", StringComparison.Ordinal))
         {
             Assert.Equal(dumped, await WithDumpAsync("false") with { SandboxImage = image });
@@ -201,7 +201,7 @@ public sealed class KubeletLookTests : IDisposable
         Assert.Equal(before, host.Snapshot());
     }
 
-    /// <summary>A host whose /run holds these sockets and nothing else; /var/run leads there, as on every host of today.</summary>
+    /// <summary>Creates a host whose /run has only these sockets. As on current distributions, /var/run links to /run.</summary>
     internal static async Task<TestHost> HostAsync(List<Socket> sockets, string shell, params string[] names)
     {
         TestHost host = await TestHost.CreateAsync(shell);
@@ -218,7 +218,7 @@ public sealed class KubeletLookTests : IDisposable
         return host;
     }
 
-    /// <summary>None of the programs somebody put into this machine's /usr/local.</summary>
+    /// <summary>Hides the programs in this machine's /usr/local.</summary>
     internal const string OwnFolders = "mount -t tmpfs tmpfs /usr/local";
 
     private static ObservedRuntime Containerd(string? driver, Version? version = null)

@@ -7,7 +7,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Locks;
 
-/// <summary>The lock and the journal of a host, by the real scripts.</summary>
+/// <summary>Tests the lock and the journal of a host with the real scripts.</summary>
 [Integration]
 public sealed class HostLockTests
 {
@@ -368,7 +368,7 @@ public sealed class HostLockTests
 
         await CancelStepAsync(host, first);
 
-        // Not disposed yet.
+        // The session is still open, so the cancellation must have released the lock.
         await HangGuard.UntilAsync(() => !File.Exists(host[Lock]));
     }
 

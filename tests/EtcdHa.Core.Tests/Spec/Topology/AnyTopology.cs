@@ -6,7 +6,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Spec.Topology;
 
-/// <summary>Valid topologies of a Kubernetes version and API version, as odd as the rules permit, and how properties of them are checked.</summary>
+/// <summary>Generates valid but unusual topologies for a Kubernetes version and API version, and checks properties on them.</summary>
 internal static class AnyTopology
 {
     private static readonly string[] Fragments =
@@ -28,7 +28,9 @@ internal static class AnyTopology
 
     private static readonly string[] FieldPaths = ["status.podIP", "spec.nodeName", "metadata.annotations['a.b/c: #\"d']"];
 
-    /// <summary>One row for every Kubernetes minor, its newest patch and its first, and every API version its kubeadm reads.</summary>
+    /// <summary>
+    /// One row per Kubernetes minor and API version. The first API version uses the newest patch release, and the others use patch 0.
+    /// </summary>
     public static TheoryData<string, string> Versions
     {
         get
@@ -46,19 +48,23 @@ internal static class AnyTopology
         }
     }
 
-    /// <summary>Any text an argument may have: nothing that UTF-8, a command line or kubeadm's serializer cannot hold.</summary>
+    /// <summary>
+    /// Any valid argument value. It excludes characters that UTF-8, a command line or kubeadm's serializer cannot represent.
+    /// </summary>
     public static Gen<string> Texts { get; } = Gen.OneOf(
         Gen.Elements(Fragments).ListOf().Select(string.Concat),
         Gen.Elements(Fragments),
         Gen.Choose(1, 0x2FFFF).Where(c => Rune.IsValid(c) && c is not ((>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF))).Select(c => new Rune(c).ToString()).ListOf().Select(string.Concat));
 
-    /// <summary>A property of every such topology. The numbers are fixed, so that a failure comes again; FsCheck shows the topology.</summary>
+    /// <summary>
+    /// Checks a property on generated topologies. The seed is fixed, so a failure is reproducible. FsCheck prints the topology.
+    /// </summary>
     public static void Check(string version, string api, Action<EtcdTopology> property) =>
         FsCheck.Check.One(
             Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(20)).WithReplay(20261124UL, 2 * (ulong)(version.Length + api.Length) + 1),
             Prop.ForAll(Valid(version, api).ToArbitrary(), property));
 
-    /// <summary>Topologies that keep every rule, in canonical form.</summary>
+    /// <summary>Valid topologies in canonical form.</summary>
     public static Gen<EtcdTopology> Valid(string version, string api)
     {
         KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(version));
@@ -114,13 +120,13 @@ internal static class AnyTopology
 
     private static Gen<string[]> SanLists => Gen.Elements(Sans).ListOf().Select(l => l.Take(5).ToArray());
 
-    // Whole seconds, the CA not shorter.
+    // Whole seconds. The CA's validity is at least that of the leaf.
     private static Gen<(TimeSpan Leaf, TimeSpan Authority)> Validities =>
         from leaf in Gen.Choose(1, int.MaxValue)
         from more in Gen.Choose(0, int.MaxValue)
         select (TimeSpan.FromSeconds(leaf), TimeSpan.FromSeconds((long)leaf + more));
 
-    // Of the odd texts what a path can hold: no control characters.
+    // A path cannot have control characters.
     private static Gen<string> Path => Texts.Select(t => "/s" + string.Concat(t.Where(c => !char.IsControl(c) && c != '/')) + "s");
 
     private static Gen<EtcdMember[]> Members(bool hasLists)
@@ -146,7 +152,7 @@ internal static class AnyTopology
             }).ToArray();
     }
 
-    // A map keeps neither order nor repeats, so there a topology is given what it can keep.
+    // Before v1beta4, extraArgs is a map, so the arguments must be unique and sorted.
     private static Gen<EtcdNameValue[]> Arguments(bool hasLists, bool canMoveMetrics)
     {
         Gen<EtcdNameValue> free =

@@ -5,7 +5,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Spec.Topology;
 
-/// <summary>Members that peers and clients reach by a DNS name: etcd takes names in what it advertises and addresses where it listens.</summary>
+/// <summary>
+/// Members that peers and clients reach by a DNS name. etcd accepts names in advertised URLs, but needs addresses in listen URLs.
+/// </summary>
 public sealed class DnsMemberTests
 {
     private static readonly EtcdTopology Named = TopologyRules.Validate(Samples.Page() with

@@ -3,7 +3,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Spec.Topology;
 
-/// <summary>Endpoints that a control plane names, compared with the members.</summary>
+/// <summary>Compares the etcd endpoints of a control plane with the members.</summary>
 public sealed class ExternalEndpointsTests
 {
     private static readonly EtcdTopology Cluster = Make.Topology();

@@ -138,7 +138,7 @@ public sealed class TopologyFileTests
         Assert.NotEmpty(error.RecommendedAction);
     }
 
-    // As in kubeadm's v1beta3 and before, and without quotes.
+    // A mapping is the format of kubeadm's v1beta3 and earlier. Values need no quotes.
     [Theory]
     [InlineData("extraArgs:\n  quota-backend-bytes: 8589934592\n  pre-vote: true\n")]
     [InlineData("extraArgs:\n- name: quota-backend-bytes\n  value: 8589934592\n- { name: pre-vote, value: true }\n")]
@@ -271,7 +271,7 @@ public sealed class TopologyFileTests
         Assert.Equal(fields.Order(StringComparer.Ordinal), properties.EnumerateObject().Select(p => p.Name).Order(StringComparer.Ordinal));
         Assert.False(mapping.GetProperty("additionalProperties").GetBoolean());
 
-        // A member's SSH target has the topology's own settings, described there.
+        // The fields of a member's SSH target refer to the topology's SSH fields, which have the descriptions.
         Assert.All(properties.EnumerateObject(), p => Assert.True(
             p.Value.TryGetProperty("description", out JsonElement text) ? text.GetString()!.Length > 0
                 : p.Value.GetProperty("$ref").GetString() == "#/$defs/ssh/properties/" + p.Name,

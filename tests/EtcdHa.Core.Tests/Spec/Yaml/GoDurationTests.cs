@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Spec.Yaml;
 
 public sealed class GoDurationTests
 {
-    // The cases of Go's own table for time.ParseDuration, and those about its edges. In ticks of 100 ns.
+    // The cases from Go's tests of time.ParseDuration, and more edge cases. The expected values are ticks of 100 ns.
     [Theory]
     [InlineData("0", 0)]
     [InlineData("+0", 0)]

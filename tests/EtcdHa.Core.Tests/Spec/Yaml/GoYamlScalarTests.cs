@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Spec.Yaml;
 
 public sealed class GoYamlScalarTests
 {
-    // Expected texts follow go-yaml v2's emitter as sigs.k8s.io/yaml carries it.
+    // The expected texts follow the go-yaml v2 emitter in sigs.k8s.io/yaml.
     [Theory]
     [InlineData("", "\"\"")]
     [InlineData("x y", "x y")]

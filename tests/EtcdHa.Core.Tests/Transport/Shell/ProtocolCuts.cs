@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Tests.Transport.Shell;
 
-/// <summary>Where a connection may break in what is sent.</summary>
+/// <summary>The positions in a request at which tests break the connection.</summary>
 internal static class ProtocolCuts
 {
-    /// <summary>Before, just behind the first byte of, in the middle of and before the end of every line.</summary>
+    /// <summary>Four positions in every line: the start, after the first byte, the middle, and before the line break.</summary>
     public static IEnumerable<int> Of(byte[] sent)
     {
         int start = 0;

@@ -252,7 +252,8 @@ public sealed class RemoteShellTests
         }
     }
 
-    // Everybody reads the marker in the process list, and may call his process what he likes: here as if the fields behind the name were another's.
+    // Any user can see the marker in the process list and choose a process name. This name imitates the /proc/PID/stat fields that follow
+    // it.
     [Integration]
     [Fact]
     public async Task The_name_of_a_marked_process_leads_to_no_other_process_group()
@@ -388,7 +389,7 @@ public sealed class RemoteShellTests
         Assert.Equal("ok\n", output.Text);
     }
 
-    // As with log_input and log_output in sudoers. The lab's SudoTests do the same with the real one.
+    // Simulates log_input and log_output in sudoers. The lab's SudoTests use the real sudo.
     [Integration]
     [Fact]
     public async Task B31_a_sudo_that_records_its_input_and_output_sees_neither_what_a_script_reads_nor_what_it_writes()
@@ -439,7 +440,7 @@ public sealed class RemoteShellTests
     public void A_script_in_a_message_is_its_step_only() =>
         Assert.Equal("copy", new RemoteScript("copy", "echo s3cret") { Inputs = [new byte[] { 1 }] }.ToString());
 
-    // These processes are this machine's, so another test run must not have the same marker.
+    // These processes run directly on this machine, so the marker must be unique across test runs.
     private static string NewMarker() => $"EtcdHa{Guid.NewGuid():N}";
 
     // The shell has run everything before its sleep once it has a child.

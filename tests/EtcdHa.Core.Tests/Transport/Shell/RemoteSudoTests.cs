@@ -8,14 +8,14 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Tests.Transport.Shell;
 
 /// <summary>
-/// Becoming root with a password. The <c>sudo</c> here is a script that does what sudo does with its input, questions and descriptors; the lab's
-/// SudoTests do the same with the real one.
+/// sudo with a password. A script imitates how sudo handles its input, prompts and file descriptors. The lab's SudoTests use the real sudo.
 /// </summary>
 public sealed class RemoteSudoTests
 {
     private const string Password = "s3cret $HOME 'it' \\n \"ä\" !x ";
 
-    // What follows the options: three tries, one line each, every question the same; the descriptors above 2 are closed. What was read is kept.
+    // Like sudo, this allows three attempts with the same prompt, reads one line each time, and closes the descriptors above 2. It logs the
+    // lines that it reads.
     private const string Sudo = """
         log=$HOME/asked
         while :; do case $1 in -k | -S) shift ;; -n) echo 'sudo: a password is required' >&2; exit 1 ;; *) break ;; esac; done
@@ -50,7 +50,7 @@ public sealed class RemoteSudoTests
     {
         await using LocalShellTransport transport = Host(Sudo, login, inner);
 
-        // More than a pipe holds, once for each shell that reads it. The login shell does not read the input.
+        // Each script shell is tested once with more data than a pipe holds. The login shell does not read the input.
         byte[] secret = [.. Enumerable.Range(0, login == "/usr/bin/dash" ? 100_000 : 1000).Select(i => (byte)(i * 7))];
 
         RemoteOutput output = await Shell(transport).RunAsync(

@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 
 namespace EtcdHa.Core.Tests.Transport.Shell;
 
-/// <summary>Scripts that share a shell of root's, through a real sshd. A script's <c>$PPID</c> is that shell.</summary>
+/// <summary>Scripts that share one root shell, through a real sshd. A script's <c>$PPID</c> is that shell.</summary>
 [Integration]
 public sealed class RootShellTests
 {
@@ -24,7 +24,7 @@ public sealed class RootShellTests
             shells.Add(output.Text);
         }
 
-        // A busy machine may let one of them idle out.
+        // On a busy machine, a shell may reach its idle timeout.
         Assert.InRange(shells.Count, 1, 5);
     });
 
@@ -137,7 +137,7 @@ public sealed class RootShellTests
 
     private static async Task<string> RunAsync(RemoteShell shell, string text) => (await shell.RunAsync(Root(text), Token)).Text.Trim();
 
-    // One that has ended and that nobody has waited for has no directory any more.
+    // Check cwd, because a zombie process still has its /proc folder.
     private static Task RequireGoneAsync(string pid) => HangGuard.UntilAsync(() => !Directory.Exists($"/proc/{pid}/cwd"));
 
     private static async Task WithShellAsync(Func<RemoteShell, Task> test, string config = "MaxSessions 10", RemoteSudo? sudo = null)

@@ -12,13 +12,11 @@ internal sealed record FakeCommand(string Command, byte[] StandardInput)
     /// <summary>The script's text; null when the command is not a framed script.</summary>
     public string? Script => Line(Frame + 1) is { } line ? Encoding.UTF8.GetString(line) : null;
 
-    /// <summary>The script's inputs.</summary>
     public IReadOnlyList<byte[]> Inputs => [.. Enumerable.Range(Frame + 2, Math.Max(0, Lines.Length - Frame - 2)).Select(i => Line(i)!)];
 
-    /// <summary>The marker of the frame.</summary>
     public string Marker => Regex.Match(Encoding.UTF8.GetString(Line(Frame)!), @"begin\\n' (\w+)").Groups[1].Value;
 
-    // Behind what calls sudo with a password, and the password.
+    // With a sudo password, the sudo call and the password precede the frame.
     private int Frame => Line(0) is { } line && Encoding.UTF8.GetString(line).Contains("exec sudo", StringComparison.Ordinal) ? 2 : 0;
 
     private string[] Lines => Encoding.ASCII.GetString(StandardInput).Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -27,7 +25,7 @@ internal sealed record FakeCommand(string Command, byte[] StandardInput)
 }
 
 /// <summary>
-/// A connection without a host: it records every command and answers as it is told. An answer may be late, cut, noisy or an exception.
+/// A transport that records every command and responds through a callback. A response may be late, truncated or noisy, or an exception.
 /// </summary>
 internal sealed class FakeSshTransport(Func<FakeCommand, CancellationToken, Task<SshExecResult>> answer) : ISshTransport
 {
@@ -54,7 +52,7 @@ internal sealed class FakeSshTransport(Func<FakeCommand, CancellationToken, Task
             return Task.FromResult(Framed(command, code, output, error));
         });
 
-    /// <summary>A host that takes the command and never answers.</summary>
+    /// <summary>A host that accepts the command and never responds.</summary>
     public static FakeSshTransport Stalled() => new(async (_, token) =>
     {
         await Task.Delay(Timeout.Infinite, token);
@@ -64,7 +62,7 @@ internal sealed class FakeSshTransport(Func<FakeCommand, CancellationToken, Task
     /// <summary>A connection that breaks as soon as a command is sent.</summary>
     public static FakeSshTransport Broken() => new((_, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, "fake"));
 
-    /// <summary>A framed answer, with noise before it as login scripts write it.</summary>
+    /// <summary>A framed response. <paramref name="noise"/> precedes it, like the output of login scripts.</summary>
     public static SshExecResult Framed(FakeCommand command, int code, string output, string errorOutput, string noise = "") => new(
         0,
         null,
@@ -92,7 +90,7 @@ internal sealed class FakeSshTransport(Func<FakeCommand, CancellationToken, Task
     }
 }
 
-/// <summary>Hands out transports by host name, and records who asked.</summary>
+/// <summary>Creates transports through a callback, and records the requested targets.</summary>
 internal sealed class FakeSshConnector(Func<ResolvedSshTarget, ISshTransport> connect) : ISshConnector
 {
     private readonly List<ResolvedSshTarget> _targets = [];

@@ -4,16 +4,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
 /// <summary>
-/// Really runs commands, on this machine, by the login shell chosen: scripts are tested for real without a host.
-/// The folder <see cref="Bin"/> comes first on the PATH: a program there stands in for the host's.
-/// By default <c>sudo</c> there just runs the command, and <c>id -u</c> says 1000, so that the way through sudo is taken also by root.
+/// Runs commands on this machine with the given login shell, so that scripts can be tested without a host. <see cref="Bin"/> is first on
+/// the PATH, and its programs replace the real ones. By default, its <c>sudo</c> just runs the command and its <c>id -u</c> prints 1000, so
+/// that sudo is used even when the tests run as root.
 /// </summary>
 internal sealed class LocalShellTransport : ISshTransport
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-shell-");
     private readonly List<string> _commands = [];
 
-    /// <summary>Creates a transport.</summary>
     /// <param name="loginShell">Program and arguments before <c>-c</c>.</param>
     public LocalShellTransport(params string[] loginShell)
     {
@@ -43,13 +42,13 @@ internal sealed class LocalShellTransport : ISshTransport
     /// <summary>The command lines seen, as a process list would show them.</summary>
     public IReadOnlyList<string> Commands => _commands;
 
-    /// <summary>Breaks the connection after so many bytes of standard input; null: never.</summary>
+    /// <summary>Breaks the connection after this many bytes of standard input. Null means never.</summary>
     public int? BreakInputAt { get; set; }
 
-    /// <summary>Takes /usr/bin and /bin out of the PATH: only <see cref="Bin"/> is left.</summary>
+    /// <summary>Removes /usr/bin and /bin from the PATH, which leaves only <see cref="Bin"/>.</summary>
     public bool OnlyBin { get; set; }
 
-    /// <summary>Puts a shell script in front of the host's programs.</summary>
+    /// <summary>Installs a shell script that replaces the program of this name.</summary>
     public void Install(string name, string script) => WriteFile(Path.Combine(Bin, name), "#!/bin/sh\n" + script + "\n", "-m755");
 
     /// <summary>Writes a file with <c>install</c>. If this process wrote it, a child that another test starts at that moment would hold it
@@ -63,7 +62,7 @@ internal sealed class LocalShellTransport : ISshTransport
         Assert.Equal(0, install.ExitCode);
     }
 
-    /// <summary>Puts another program in the place of one, such as bash in the place of sh.</summary>
+    /// <summary>Replaces a program with a link to another, such as sh with bash.</summary>
     public void Link(string name, string program) => File.CreateSymbolicLink(Path.Combine(Bin, name), program);
 
     public void Remove(string name) => File.Delete(Path.Combine(Bin, name));
@@ -75,12 +74,12 @@ internal sealed class LocalShellTransport : ISshTransport
         return BreakInputAt < standardInput.Length ? throw new EtcdSshException(EtcdError.SshConnectionLost, "local") : result;
     }
 
-    /// <summary>Runs a command whose input may stay open behind what is given: a host that has not noticed the end of its connection.</summary>
+    /// <summary>Runs a command. Leaving its input open simulates a host that has not noticed the dropped connection.</summary>
     public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, bool closeInput, CancellationToken cancellationToken)
     {
         _commands.Add(command);
 
-        // A session of its own, as sshd gives it: what is sent to the process group reaches nobody else.
+        // Like sshd, start a new session, so that a signal to the process group reaches no other process.
         string[] words = [.. Launcher, "/usr/bin/setsid", .. LoginShell, "-c", command];
         ProcessStartInfo start = new(words[0], words[1..])
         {
@@ -106,7 +105,7 @@ internal sealed class LocalShellTransport : ISshTransport
         }
         catch (IOException)
         {
-            // It ended without reading everything.
+            // The process exited before it read all its input.
         }
 
         await process.WaitForExitAsync(CancellationToken.None);
@@ -125,7 +124,6 @@ internal sealed class LocalShellTransport : ISshTransport
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A shell on top of this transport.</summary>
     public RemoteShell Shell() => new(this, "infra0");
 
     private static async Task<byte[]> ReadAsync(Stream stream)

@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>Public keys in wire form, made of one number each: whole, and nobody's.</summary>
+/// <summary>Well-formed public keys in wire format, each derived from one number. They have no private key.</summary>
 internal static class PublicKeys
 {
     public static SshHostKey Ed25519(byte seed) => Make("ssh-ed25519", Filled(32, seed));

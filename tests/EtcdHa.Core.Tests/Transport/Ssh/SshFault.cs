@@ -4,31 +4,31 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>What goes wrong with one command.</summary>
+/// <summary>The fault to inject into one command.</summary>
 internal sealed record SshFault
 {
-    /// <summary>The connection breaks after so many bytes of standard input; the host sees its end.</summary>
+    /// <summary>The connection breaks after this many bytes of standard input. The host sees the end of its input.</summary>
     public int? BreakInputAt { get; init; }
 
-    /// <summary>True: the host does not notice that the connection broke, so the command waits for more input.</summary>
+    /// <summary>The host does not notice that the connection broke, so the command waits for more input.</summary>
     public bool IsUnnoticed { get; init; }
 
-    /// <summary>The connection breaks after so many bytes of standard output: the command has run to its end.</summary>
+    /// <summary>The connection breaks after this many bytes of standard output. The command has already finished.</summary>
     public int? BreakOutputAt { get; init; }
 
-    /// <summary>The command is taken and never answered.</summary>
+    /// <summary>The host accepts the command and never responds.</summary>
     public bool Stalls { get; init; }
 
-    /// <summary>The answer comes so much later.</summary>
+    /// <summary>The delay before the response.</summary>
     public TimeSpan Delay { get; init; }
 
-    /// <summary>Changes the answer: noise, garbage, a lost exit status.</summary>
+    /// <summary>Modifies the response, for example to add noise or drop the exit status.</summary>
     public Func<SshExecResult, SshExecResult> Answer { get; init; } = answer => answer;
 }
 
 /// <summary>
-/// Connections to one host that misbehave as they are told. The host itself is another transport: a scripted one, or one that really runs
-/// the commands. Connections and commands are counted from 1, commands over all connections.
+/// Injects faults into the connections to one host. The host is another transport, either scripted or real. Connections and commands are
+/// numbered from 1. Commands are counted across all connections.
 /// </summary>
 internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
 {
@@ -39,10 +39,10 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
 
     public int Commands => _commands;
 
-    /// <summary>What a connection ends with instead of being opened; null: it is opened.</summary>
+    /// <summary>Returns the exception for a connection number, or null to open the connection.</summary>
     public Func<int, Exception?> OnConnect { get; set; } = _ => null;
 
-    /// <summary>What goes wrong with a command; null: nothing.</summary>
+    /// <summary>Returns the fault for a command number, or null for none.</summary>
     public Func<int, SshFault?> OnCommand { get; set; } = _ => null;
 
     public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)

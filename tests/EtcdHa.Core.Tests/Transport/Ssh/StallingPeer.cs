@@ -4,7 +4,7 @@ using System.Text;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>Accepts connections, says a few bytes, and nothing more.</summary>
+/// <summary>Accepts connections and sends a banner. It then stays silent or closes the connection.</summary>
 internal sealed class StallingPeer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>Makes keys and certificates with ssh-keygen and openssl, and lets a throw-away sshd take them.</summary>
+/// <summary>Creates keys and certificates with ssh-keygen, and authorizes them on a test sshd.</summary>
 internal static class TestKeys
 {
     public const string Keygen = "/usr/bin/ssh-keygen";
@@ -20,7 +20,7 @@ internal static class TestKeys
         return secret;
     }
 
-    /// <summary>Makes a key by ssh-keygen with more options; returns the private key's path.</summary>
+    /// <summary>Creates a key with extra ssh-keygen options, and returns the path of the private key.</summary>
     public static string Create(TestSshd sshd, string name, string type, string passphrase, params string[] options)
     {
         string path = sshd.PathOf(name);
@@ -29,11 +29,10 @@ internal static class TestKeys
         return path;
     }
 
-    /// <summary>Adds a public key file to those the user may log in with.</summary>
     public static void Authorize(this TestSshd sshd, string publicKeyPath) =>
         File.AppendAllText(sshd.PathOf("authorized_keys"), File.ReadAllText(publicKeyPath).TrimEnd() + "\n");
 
-    /// <summary>Signs a key: makes <c>&lt;key&gt;-cert.pub</c> beside it.</summary>
+    /// <summary>Signs a key, and writes <c>&lt;key&gt;-cert.pub</c> next to it.</summary>
     public static string Sign(TestSshd sshd, string ca, string key, params string[] options)
     {
         TestSshd.Run(Keygen, ["-q", "-s", ca, "-I", "test", .. options, key + ".pub"]);
@@ -45,11 +44,11 @@ internal static class TestKeys
     /// <summary>SHA256 fingerprint of a public key file.</summary>
     public static string Fingerprint(string publicKeyPath) => TestSshd.Run(Keygen, "-lf", publicKeyPath).Split(' ')[1];
 
-    /// <summary>The same target without what the test machine itself might offer.</summary>
+    /// <summary>The sshd's target with only these identity files.</summary>
     public static ResolvedSshTarget With(this TestSshd sshd, params string[] identityFiles) => sshd.Target() with { IdentityFiles = identityFiles };
 }
 
-/// <summary>Answers questions for passphrases from a list; then nobody answers.</summary>
+/// <summary>Answers passphrase prompts from a list, and with null when the list is exhausted.</summary>
 internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
 {
     private readonly Queue<string?> _answers = new(answers);
@@ -58,7 +57,7 @@ internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
 
     public async Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken)
     {
-        // A user takes a while; meanwhile the other hosts come to the same question.
+        // Simulate a slow user, so that the other connections reach the same prompt in the meantime.
         await Task.Delay(50, cancellationToken);
         lock (_answers)
         {
@@ -68,7 +67,7 @@ internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
     }
 }
 
-/// <summary>Notes what connecting tells.</summary>
+/// <summary>Records the messages that are logged while connecting.</summary>
 internal sealed class TestLog
 {
     private readonly List<string> _lines = [];

@@ -2,10 +2,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>What of it needs the core; the rest serves the tests of the cmdlets, too.</summary>
+/// <summary>The part that depends on the core. The other part is shared with the cmdlet tests.</summary>
 public sealed partial class TestSshd
 {
-    /// <summary>A target that logs in with the right key and knows the ed25519 host key.</summary>
+    /// <summary>A target that logs in with the authorized key and trusts the ed25519 host key.</summary>
     internal ResolvedSshTarget Target() => new(
         "127.0.0.1",
         Port,

@@ -6,7 +6,7 @@ using System.Net.Sockets;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh;
 
-/// <summary>A throw-away sshd on a loopback port, with keys of its own in a temporary folder; gone when disposed.</summary>
+/// <summary>A temporary sshd on a loopback port, with its own keys. Disposing stops it and deletes its files.</summary>
 public sealed partial class TestSshd : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/sshd";
@@ -45,16 +45,17 @@ public sealed partial class TestSshd : IAsyncDisposable
         : null;
 
     /// <summary>Starts an sshd and waits until it listens.</summary>
-    /// <param name="options">Lines of sshd_config that come before the others, so that they win.</param>
+    /// <param name="options">Lines of sshd_config. They come first, so they override the defaults.</param>
     public static Task<TestSshd> StartAsync(params string[] options) => StartAsync(null, _ => options);
 
     /// <summary>Starts an sshd that needs more files.</summary>
-    /// <param name="prepare">Makes them, when the keys are there, and gives the lines of sshd_config.</param>
+    /// <param name="prepare">Runs after the keys exist. It creates the files and returns the lines of sshd_config.</param>
     public static Task<TestSshd> StartAsync(Func<TestSshd, string[]> prepare) => StartAsync(null, prepare);
 
-    /// <summary>Starts an sshd that takes a password for root: it sees a shadow file of its own, in a mount namespace of its own.</summary>
-    /// <param name="password">The password; empty: none.</param>
-    /// <param name="options">As for <see cref="StartAsync(string[])"/>.</param>
+    /// <summary>
+    /// Starts an sshd that accepts a password for root, using its own shadow file in a mount namespace. An empty
+    /// <paramref name="password"/> means that root has none.
+    /// </summary>
     public static Task<TestSshd> StartWithPasswordAsync(string password, params string[] options)
     {
         Assert.SkipUnless(Environment.UserName == "root", "a mount namespace takes root");
@@ -86,7 +87,7 @@ public sealed partial class TestSshd : IAsyncDisposable
 
     public string PathOf(string name) => Path.Combine(_folder.FullName, name);
 
-    /// <summary>Makes a key pair; an RSA key of 2048 bits, to be quick.</summary>
+    /// <summary>Creates a key pair. An RSA key has only 2048 bits, for speed.</summary>
     public string CreateKey(string name, string type, string passphrase = "")
     {
         List<string> arguments = ["-q", "-t", type, "-N", passphrase, "-C", name, "-f", PathOf(name)];
@@ -94,11 +95,10 @@ public sealed partial class TestSshd : IAsyncDisposable
         return PathOf(name);
     }
 
-    /// <summary>Signs a public key with a CA of its own name, made when it is not there yet.</summary>
-    /// <param name="key">The key's name.</param>
-    /// <param name="ca">The CA key's name.</param>
-    /// <param name="arguments">More of ssh-keygen's: <c>-h</c> for a host, <c>-n</c> its names, <c>-V</c> its dates.</param>
-    /// <returns>The certificate's path.</returns>
+    /// <summary>
+    /// Signs the named public key with the named CA, which is created if necessary, and returns the certificate's path.
+    /// <paramref name="arguments"/> go to ssh-keygen: <c>-h</c> for a host, <c>-n</c> for principals, <c>-V</c> for the validity.
+    /// </summary>
     public string Certify(string key, string ca, params string[] arguments)
     {
         if (!File.Exists(PathOf(ca)))
@@ -122,9 +122,10 @@ public sealed partial class TestSshd : IAsyncDisposable
         return path;
     }
 
-    /// <summary>What ssh itself says of the host key, with one known_hosts file: Trusted, Unknown, Changed or Revoked.</summary>
-    /// <param name="knownHosts">The file.</param>
-    /// <param name="options">More of ssh's options; they win.</param>
+    /// <summary>
+    /// The verdict of ssh on the host key with this known_hosts file: Trusted, Unknown, Changed or Revoked. <paramref name="options"/>
+    /// override the default ssh options.
+    /// </summary>
     public string Judge(string knownHosts, params string[] options)
     {
         string said = Run(
@@ -138,13 +139,13 @@ public sealed partial class TestSshd : IAsyncDisposable
             : said;
     }
 
-    /// <summary>Kills sshd, its sessions and their commands: no goodbye is sent.</summary>
+    /// <summary>Kills sshd, its sessions and their commands, without an SSH disconnect message.</summary>
     public void Kill() => _process?.Kill(entireProcessTree: true);
 
-    /// <summary>Kills every session, as a network that breaks does; sshd goes on.</summary>
+    /// <summary>Kills every session to simulate a network failure. sshd keeps running.</summary>
     public void KillSessions() => Run("/usr/bin/pkill", "-KILL", "-P", _process!.Id.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>How many times somebody logged in with a key.</summary>
+    /// <summary>The number of successful public key logins.</summary>
     public int Logins => _log.Count(line => line.StartsWith("Accepted publickey for ", StringComparison.Ordinal));
 
     /// <summary>How many connections are open, logged in or not.</summary>
@@ -158,7 +159,7 @@ public sealed partial class TestSshd : IAsyncDisposable
         await ListenAsync();
     }
 
-    /// <summary>How often a text stands in the log.</summary>
+    /// <summary>The number of log lines that contain the text.</summary>
     public int LogCount(string text) => _log.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
@@ -183,7 +184,7 @@ public sealed partial class TestSshd : IAsyncDisposable
         return output + error.Result;
     }
 
-    // Below the ports that connections take; one that was given is never given again, as its sshd listens only once its keys are made.
+    // Stay below the ephemeral port range. Never hand out a port twice, because its sshd listens only after its keys are created.
     private static int FreePort()
     {
         while (true)
@@ -197,7 +198,7 @@ public sealed partial class TestSshd : IAsyncDisposable
             }
             catch (SocketException)
             {
-                // Somebody else's.
+                // The port is in use.
             }
         }
     }
@@ -230,7 +231,7 @@ public sealed partial class TestSshd : IAsyncDisposable
         "UsePAM no",
         "PermitRootLogin yes",
 
-        // bash reads this machine's own .bashrc for a first shell that sshd starts, and what that does is not what is tested.
+        // Stop bash from reading this machine's .bashrc, which it does for a top-level shell that sshd starts.
         "SetEnv SHLVL=5",
         "PasswordAuthentication no",
         "KbdInteractiveAuthentication no",

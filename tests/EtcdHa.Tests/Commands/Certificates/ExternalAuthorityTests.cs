@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>A CA whose key is elsewhere; what it signs, a second staging folder signs here with the keys of the first one.</summary>
+/// <summary>An external CA. A second staging folder plays the CA, and issues certificates for the keys of the first folder.</summary>
 public sealed class ExternalAuthorityTests : CommandTest
 {
     [Fact]
@@ -41,7 +41,7 @@ public sealed class ExternalAuthorityTests : CommandTest
         Assert.False(File.Exists(Folder["mine/pki/etcd/ca.key"]));
         Assert.All(All<EtcdCertificateSet>(import), s => Assert.Equal(EtcdChange.Unchanged, s.Status));
 
-        // No host is reached, but everything that would go there is read before one is asked about.
+        // No host is contacted, but -WhatIf reads all the files that would be copied.
         int before = Session.Host.Lines.Count;
         Run("$null = $topology | New-EtcdKubeadmConfig -StagingPath ./mine; $sets | Copy-EtcdMemberFiles -WhatIf");
         Assert.Contains("infra0, infra1, infra2: ", Assert.Single(Session.Host.Lines.Skip(before)), StringComparison.Ordinal);
@@ -76,7 +76,8 @@ public sealed class ExternalAuthorityTests : CommandTest
         Refusal("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./absent.crt", "PathNotFound", "ImportEtcdCertificate");
     }
 
-    // A set made in a copy of the folder is made for the requests' keys: a key without a certificate gets one. The certificates alone are what is signed.
+    // New-EtcdCertificateSet issues a certificate for a key that has none. So copy the keys of the requests to a second folder, and take
+    // only the certificates from it.
     private void Sign()
     {
         EtcdCertificateRequest[] requests = All<EtcdCertificateRequest>("$topology = " + Topology + "; ($requests = $topology | New-EtcdCertificateRequest -StagingPath ./mine)");

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Hosts that cannot be reached, and their members through them: nobody listens on this machine's first ports.</summary>
+/// <summary>The hosts are unreachable, and so is etcd through SSH: nothing listens on ports 1 and 2 of this machine.</summary>
 public sealed class GetEtcdCertificateTests : CommandTest
 {
     private const string Dead = """

@@ -2,7 +2,7 @@ using System.Management.Automation;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>What Copy-EtcdClientFiles and Test-EtcdClusterHealth -From decide before a host is reached.</summary>
+/// <summary>What Copy-EtcdClientFiles and Test-EtcdClusterHealth -From check before they connect to a host.</summary>
 public sealed class CopyEtcdClientFilesTests : CommandTest
 {
     // TEST-NET-1: nothing answers there.

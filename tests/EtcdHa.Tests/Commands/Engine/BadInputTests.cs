@@ -5,7 +5,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Bad input that needs no host to be seen: each with an error id of its own, before anything is written.</summary>
+/// <summary>Invalid input that is detected without a host. Each case has its own error ID, and writes nothing.</summary>
 public sealed class BadInputTests : CommandTest
 {
     [Theory]

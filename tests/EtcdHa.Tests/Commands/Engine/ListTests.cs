@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>PowerShell takes <c>$list[0]</c> for the whole list, without an error, where the list's class hides its indexer.</summary>
+/// <summary>If the class of a list hides its indexer, PowerShell silently evaluates <c>$list[0]</c> to the whole list.</summary>
 public sealed class ListTests
 {
     [Fact]
@@ -37,6 +37,6 @@ public sealed class ListTests
         });
     }
 
-    // Two items: for none and for one the compiler makes other classes.
+    // Two items, because the compiler generates other classes for zero items and for one item.
     private static IReadOnlyList<T> OfCompiler<T>() => [default!, default!];
 }

@@ -4,7 +4,7 @@ using EtcdHa.Commands;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Has the parameters of every step and gives what it bound.</summary>
+/// <summary>Has the parameters that all steps share, and writes what it bound.</summary>
 [Cmdlet(VerbsDiagnostic.Test, "MemberWork")]
 public sealed class TestMemberWorkCommand : MemberCommand
 {
@@ -21,7 +21,7 @@ public sealed class TestMemberWorkCommand : MemberCommand
     }
 }
 
-/// <summary>As <see cref="TestMemberWorkCommand"/>, and needs the staging folder.</summary>
+/// <summary>Like <see cref="TestMemberWorkCommand"/>, but requires the staging folder.</summary>
 [Cmdlet(VerbsDiagnostic.Test, "StagedMemberWork")]
 public sealed class TestStagedMemberWorkCommand : MemberCommand
 {
@@ -38,7 +38,7 @@ public sealed class TestStagedMemberWorkCommand : MemberCommand
 
 public sealed class PipelineContractTests : CommandTest
 {
-    // In the order of the documented procedure. Those that reach hosts are asked with -WhatIf, or end at once.
+    // In the order of the kubeadm guide. They run with -WhatIf, so no host is contacted.
     private static readonly string[] ShouldProcessSteps =
     [
         "Install-EtcdKubeletService", "Install-EtcdImage", "New-EtcdKubeadmConfig", "New-EtcdCertificateAuthority", "New-EtcdCertificateRequest", "New-EtcdCertificateSet",
@@ -129,7 +129,7 @@ public sealed class PipelineContractTests : CommandTest
     [Fact]
     public void A_step_before_the_staging_folder_is_made_pipes_into_the_one_that_makes_it()
     {
-        // Install-EtcdKubeletService comes first on the page, and a script's $PWD may change before the next step.
+        // Install-EtcdKubeletService runs before the staging folder exists, and a script's $PWD may change before the next step.
         Session.Runspace.SessionStateProxy.SetVariable("result", Result(nameof(EtcdKubeletService), _topology.Members[0], Folder["etcd-staging"]));
         Directory.CreateDirectory(Folder["other"]);
         Session.Runspace.SessionStateProxy.Path.SetLocation(Folder["other"]);

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Gives what it was told to work on; the cluster whose first member is called broken is an error.</summary>
+/// <summary>Writes the selected members. Fails for a cluster whose first member is named "broken".</summary>
 /// <remarks>Internal, because xUnit reads the method signatures of public classes before the module can resolve the core's types.</remarks>
 [Cmdlet(VerbsDiagnostic.Test, "ClusterWork")]
 internal sealed class TestClusterWorkCommand : ClusterCommand

@@ -17,7 +17,7 @@ public sealed class StopAndSecretsTests : CommandTest
         HangGuard.Run(shell.Stop);
         Assert.Equal(PSInvocationState.Stopped, shell.InvocationStateInfo.State);
 
-        // Whole sets or none of a member, and a run that goes on finds nothing to complain of.
+        // Each member has a complete set or no files, so the next run succeeds.
         Assert.All(
             Enumerable.Range(0, 7).Select(i => Folder[$"etcd-staging/infra{i}"]).Where(Directory.Exists),
             member => Assert.Equal(9, Directory.GetFiles(member, "*", SearchOption.AllDirectories).Length));

@@ -70,7 +70,7 @@ public sealed class WhatIfTests : CommandTest
         Assert.Equal(before, Folder.Tree());
     }
 
-    // Every cmdlet has a step here or, when it can say what it would do only after a look at the hosts, in the lab's tests of the same name.
+    // A cmdlet that must inspect the hosts for -WhatIf is tested in the lab's WhatIfTests.
     [Fact]
     public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
     {

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>The steps of the procedure that need no host, from members to the removal of the keys.</summary>
+/// <summary>The steps of the kubeadm guide that need no host, from defining the members to removing the keys.</summary>
 public sealed class LocalStepsTests : CommandTest
 {
     private static readonly string[] StagedFiles =
@@ -70,7 +70,7 @@ public sealed class LocalStepsTests : CommandTest
     [Fact]
     public void The_same_script_run_again_keeps_the_token_the_staging_folder_has()
     {
-        // Each run makes its topology anew, and with it a token of its own.
+        // Each run creates a new topology, with a new token.
         const string script = Topology + " | New-EtcdKubeadmConfig";
         EtcdKubeadmConfig first = All<EtcdKubeadmConfig>(script)[0];
         IReadOnlyList<string> before = Folder.Tree();
@@ -135,7 +135,7 @@ public sealed class LocalStepsTests : CommandTest
     [Fact]
     public void A_static_pod_without_a_token_to_give_it_is_refused_before_any_host_is_contacted()
     {
-        // Were one contacted after all, it would be this machine, where nothing listens on these ports.
+        // If the command did connect, it would reach this machine, where nothing listens on these ports.
         Folder.Write("etcd.yaml", Regex.Replace(TopologyFileCommandTests.HandWritten, @"address: 10\.0\.0\.(\d)", "$0\n  ssh: 127.0.0.1:$1"));
         Refusal("Import-EtcdTopology ./etcd.yaml | Install-EtcdStaticPod", "StagingTokenMissing", "InstallEtcdStaticPod");
     }

@@ -2,7 +2,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>The cmdlets of plans where no host is reached.</summary>
+/// <summary>The cmdlets that create and show plans, without a reachable host.</summary>
 public sealed class PlanCommandTests : CommandTest
 {
     private static readonly EtcdTopology Wanted = new()
@@ -13,7 +13,7 @@ public sealed class PlanCommandTests : CommandTest
         InitialClusterToken = "t",
     };
 
-    // Loopback ports nobody listens on: refused at once.
+    // Nothing listens on these loopback ports, so connections are refused at once.
     private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256;";
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class PlanCommandTests : CommandTest
         Assert.Equal(1, One<int>("@($plan.Step | Where-Object RestartsEtcd).Count"));
     }
 
-    // Pester is not here; what it is given is.
+    // Pester is not installed, so the test replaces Add-ShouldOperator and calls the registered script block.
     [Fact]
     public void The_assertion_for_Pester_says_what_differs_and_counts_hosts_that_cannot_be_reached()
     {

@@ -2,10 +2,10 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Test-EtcdHost where no host can be reached; what it finds on hosts is tested in the lab.</summary>
+/// <summary>Test-EtcdHost with unreachable hosts. The lab tests cover the checks on real hosts.</summary>
 public sealed class TestEtcdHostTests : CommandTest
 {
-    // Nobody listens on echo, discard and the port between them, so the attempts end at once.
+    // Nothing listens on ports 7 to 9, so connections are refused at once.
     private const string Unreachable =
         "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 7)\" } | New-EtcdTopology;";
 

@@ -29,7 +29,7 @@ public sealed class EtcdHealthReportTests : CommandTest
     {
         int before = Session.Host.Lines.Count;
         Run("$degraded | Format-EtcdHealth | Out-Host");
-        // The host is 80 columns wide and a longer line goes on in the next.
+        // The host wraps lines at 80 columns.
         Assert.Equal(
             string.Concat(
                 "https://10.0.0.6:2379 is healthy: successfully committed proposal: took = 12.1ms",

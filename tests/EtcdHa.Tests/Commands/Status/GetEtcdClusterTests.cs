@@ -2,7 +2,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Clusters without a staging folder: there is no certificate to ask them with, and none is contacted.</summary>
+/// <summary>Clusters without a staging folder. There is no client certificate, so no cluster is contacted.</summary>
 public sealed class GetEtcdClusterTests : CommandTest
 {
     [Fact]

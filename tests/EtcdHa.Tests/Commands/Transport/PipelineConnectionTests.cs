@@ -5,7 +5,9 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Connections of a pipeline, counted by real sshd: one a member. The cmdlets only look, as the user who runs the tests.</summary>
+/// <summary>
+/// Counts the connections of a pipeline with one real sshd per member. The cmdlets only read, as the user who runs the tests.
+/// </summary>
 [Integration]
 public sealed class PipelineConnectionTests : CommandTest, IClassFixture<PipelineConnectionTests.Fixture>
 {
@@ -151,7 +153,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
         },
         HangGuard.Limit);
 
-    /// <summary>One sshd a member, for all tests of the class.</summary>
+    /// <summary>One sshd per member, shared by all tests of the class.</summary>
     public sealed class Fixture : IAsyncLifetime
     {
         public IReadOnlyList<TestSshd> Hosts { get; private set; } = [];

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>Passphrases, passwords and keys: asked for once, used against a real sshd, and never shown, whatever the streams show.</summary>
+/// <summary>Passphrases, passwords and keys against a real sshd. Each is prompted for once, and never appears in any stream.</summary>
 [Integration]
 public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.Fixture>
 {
@@ -25,7 +25,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         string key = _host.PublicKey("host_ed25519");
         string known = _host.KnownHosts($"h0 {key}", $"h1 {key}", $"h2 {key}");
 
-        // One sshd under three names, so that each is connected to.
+        // One sshd has three names, so that each member gets its own connection.
         string config = _host.PathOf("config");
         File.WriteAllText(config, "Host h0\nHostKeyAlias h0\nHost h1\nHostKeyAlias h1\nHost h2\nHostKeyAlias h2\nHost h*\nHostName 127.0.0.1\n");
         string members = string.Join(", ", Enumerable.Range(0, 3).Select(i =>
@@ -79,7 +79,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         Assert.Contains("Credentials tried: the password (password)", message, StringComparison.Ordinal);
         Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 
-        // sshd's log is read beside the test, and may be later than its answer.
+        // The log of sshd is read asynchronously, and can lag behind its reply.
         SpinWait.SpinUntil(() => _host.LogCount("Failed password") > before, TimeSpan.FromSeconds(30));
         Assert.Equal(before + 1, _host.LogCount("Failed password"));
         AssertNoSecret(result, "wr0ngphrase");
@@ -100,7 +100,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         }
     }
 
-    /// <summary>An sshd that takes passwords, for all tests of the class.</summary>
+    /// <summary>An sshd that accepts passwords, shared by all tests of the class.</summary>
     public sealed class Fixture : IAsyncLifetime
     {
         public TestSshd? Host { get; private set; }

@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Hosts that save their etcd's data by themselves, with systemd's own timers.</summary>
+/// <summary>Scheduled backups, which systemd timers take on the hosts.</summary>
 public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Folder = "/var/lib/etcdha/backups";
@@ -22,13 +22,13 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Schedule("Register", "-Interval 15m -KeepLast 2");
         Assert.Equal(placed, Hosts.Select(h => h.Fingerprint()));
 
-        // A change whose connection dropped before systemd read it is brought to its end.
+        // If the connection dropped before systemd reloaded a changed unit, the next run reloads it.
         const string Timer = "etcdha-backup.timer";
         leader.Root($"touch -d '+1 minute' /etc/systemd/system/{Timer}");
         Schedule("Register", "-Interval 15m -KeepLast 2");
         Assert.Equal("no", leader.Root($"systemctl show -p NeedDaemonReload --value {Timer}"));
 
-        // Every second, until the first one has gone. Others are there from when the clock was ahead.
+        // Back up every second until the first backup is pruned. Backups dated in the future, from a wrong clock, must be pruned too.
         leader.Root($"""
             sed -i -e 's/^OnCalendar=.*/OnCalendar=*:*:*/' -e 's/^RandomizedDelaySec=.*/AccuracySec=1ms/' /etc/systemd/system/etcdha-backup.timer
             first=$(ls {Folder}/*.db | head -n 1)
@@ -74,7 +74,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.Contains(failing.Reason, stale.Reason, StringComparison.Ordinal);
         }
 
-        // A backup never takes the last of a disk that etcd may need.
+        // A backup never uses the last free space of a disk that etcd may need.
         using (leader.Plant($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
@@ -91,7 +91,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.Contains("journalctl", Schedule("Get").Reason, StringComparison.Ordinal);
         }
 
-        // What only has etcd's name runs nothing here, also where it is root's.
+        // Another process that is named etcd is ignored, even if it runs as root.
         using (leader.Plant(
             "cp /usr/bin/sleep /root/etcd; /root/etcd 300 > /dev/null 2>&1 < /dev/null & echo $! > /root/etcd.pid",
             "kill $(cat /root/etcd.pid); rm /root/etcd /root/etcd.pid"))

@@ -22,7 +22,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(Hosts.Select(h => h.Root("cat /etc/kubernetes/manifests/etcd.yaml")), Hosts.Select(
             h => File.ReadAllText(Path.Combine(Path.ChangeExtension(backup.Path, ".cluster"), "manifests", h.Name + ".yaml")).TrimEnd('\n')));
 
-        // In a container that has loopback only.
+        // Restore the backup in a container that has only a loopback interface.
         using IDisposable drill = host.Plant("mkdir /root/drill", "rm -r /root/drill");
         host.Write("/root/drill/base64", Convert.ToBase64String(File.ReadAllBytes(backup.Path)));
         host.Write("/root/drill/start", """

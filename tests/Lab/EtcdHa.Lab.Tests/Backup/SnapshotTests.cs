@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>A snapshot that etcdctl saved on a host, before the members it is of.</summary>
+/// <summary>Test-EtcdSnapshot against a running cluster.</summary>
 public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]

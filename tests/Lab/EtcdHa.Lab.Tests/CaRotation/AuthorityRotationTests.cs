@@ -6,7 +6,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The CA of a running cluster is replaced under a continuous writer, and nobody who uses the cluster notices.</summary>
+/// <summary>Rotates the CA of a running cluster under continuous writes, none of which may fail.</summary>
 [Collection<OwnCluster>]
 public sealed class AuthorityRotationTests(OwnClusters clusters)
 {
@@ -98,7 +98,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         all[3].Root(Restart);
         Rotate("-Phase Reissue").RequireNoErrors();
 
-        // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
+        // RemoveOldCa updates one control plane host and fails on the other. The first API server then restarts with only the new CA.
         using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
         {
             Assert.NotEmpty(Rotate("-Phase RemoveOldCa").Errors);
@@ -142,14 +142,15 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         await using (ClusterWatch observer = await ClusterWatch.StartAsync(hosts, folder))
         {
 
-            // Killed when all but one member trust both CAs.
+            // Kill the run when all members but one trust both CAs.
             LoseWorkstation(hosts, lost, members - 1);
             WorkstationFiles.Copy(lost, staging);
             Directory.Delete(lost, recursive: true);
             session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
             if (members == 3)
             {
-                // Fault 38: it would be cut off. Named, it does not bar the way any more; the member that was not reached yet does.
+                // Fault 38: an unknown client would be cut off. With -KnownClient it no longer blocks the phase, but the member that does
+                // not trust the new CA yet still does.
                 const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Reissue -StagingPath $staging -Confirm:$false";
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);
                 ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
@@ -185,7 +186,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // Kills the first pass once so many members have been restarted and verified.
+    // Kills the TrustBoth phase after the given number of members have been restarted and verified.
     private static void LoseWorkstation(IReadOnlyList<LabHost> hosts, string staging, int after)
     {
         string script = staging + ".ps1";
@@ -220,7 +221,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         return X509Certificate2.CreateFromPemFile(pair + ".crt", pair + ".key");
     }
 
-    // Both ports or neither.
+    // The client port and the peer port must give the same result.
     private static async Task<bool> AnswersAsync(LabHost host, X509Certificate2 client)
     {
         using var handler = new SocketsHttpHandler

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>A CA's rotation, pass by pass and back, with a control plane whose part a member's host plays.</summary>
+/// <summary>Runs a CA rotation phase by phase, and undoes it. Two member hosts also act as the control plane.</summary>
 public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
@@ -38,7 +38,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         Assert.NotEqual(old[0], ApiServer.ReadyProcess(Hosts[1]));
         Assert.NotEqual(old[1], ApiServer.ReadyProcess(Hosts[2]));
 
-        // Both CAs are trusted, which is told; nothing else is to be done, and nothing would undo it.
+        // Trusting both CAs is a warning, but not a difference that another command would undo.
         ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
         Assert.Contains(nameof(EtcdCaRotationPhase.Reissue), Assert.Single(compared.Warnings), StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         EtcdCertificateStatus[] found = [.. Run<EtcdCertificateStatus>("$topology | Get-EtcdCertificate -StagingPath $staging")];
         Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.MultipleCas : EtcdCertificateState.Ok, row.State));
 
-        // Neither way is a CA dropped that a client may use whom nobody named.
+        // Neither finishing nor undoing the rotation removes a CA that an unknown client may use.
         using (Faults.Client(Hosts[0], Hosts[1]))
         {
             foreach (string last in new[] { " -Phase RemoveOldCa", " -Undo" })

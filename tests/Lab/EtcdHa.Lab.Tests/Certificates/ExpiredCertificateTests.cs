@@ -6,7 +6,7 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
 {
     private LabHost Host => Hosts[1];
 
-    // etcd reads its server certificate anew for each connection: neither the fault nor its mend needs a restart.
+    // etcd reads its server certificate for each new connection, so neither the fault nor its repair needs a restart.
     [LabFact]
     public void Fault12_Health_says_which_certificate_expired_and_it_is_renewed_over_ssh_without_a_restart()
     {

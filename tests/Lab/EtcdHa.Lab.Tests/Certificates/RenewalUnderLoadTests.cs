@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>What a renewal costs whoever writes meanwhile: the test's output has the longest write beside the longest before.</summary>
+/// <summary>The effect of a renewal on writes. The test output shows the slowest write before and during the renewal.</summary>
 [Collection<OwnCluster>]
 public sealed class RenewalUnderLoadTests(OwnClusters clusters)
 {

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Certificates of a running cluster made anew. Each test ends with the certificates that the topology asks for.</summary>
+/// <summary>Renews the certificates of a running cluster. Each test leaves certificates that match the topology.</summary>
 public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Update = "$topology | Update-EtcdCertificate -StagingPath $staging";
@@ -65,7 +65,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         RequireHealthy();
     }
 
-    // What is mounted over the folder the member's etcd does not see: its files stay the old ones.
+    // The etcd container does not see a new mount over the folder, so it keeps reading the old files.
     [LabFact]
     public void Fault33_A_member_that_goes_on_with_its_old_files_ends_the_run()
     {
@@ -193,10 +193,10 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         }
     }
 
-    // openssl leaves out the byte that tells a great number from a negative one.
+    // OpenSSL omits the leading zero byte that marks a serial number as positive.
     private static string Serial(string number) => "serial=" + (number.StartsWith("00", StringComparison.Ordinal) ? number[2..] : number) + "\n";
 
-    // What openssl sees of a port.
+    // The handshake and certificate that OpenSSL sees on a port.
     private string Shown(LabHost host, int port)
     {
         string connect = $"openssl s_client -connect {host.Address}:{port} -CAfile '{Cluster.Staging}/pki/etcd/ca.crt' -verify_ip {host.Address} < /dev/null 2>&1";

@@ -5,7 +5,7 @@ using static EtcdHa.Lab.Tests.Lab.MemberData;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Rule 1: a cluster is bootstrapped once. After that, members without data never form a quorum.</summary>
+/// <summary>A cluster is bootstrapped once. After that, members without data never form a quorum.</summary>
 [Collection<OwnCluster>]
 public sealed class BootstrapTests(OwnClusters clusters)
 {

@@ -3,12 +3,12 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Whatever is typed, and by how many: a cluster that cannot do without one more member keeps it.</summary>
+/// <summary>No command stops a member that the quorum needs, even if two operators work at the same time.</summary>
 public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
-    // Each command asks for a restart of every member it reaches, or for the end of one.
+    // Each command would restart every member that it reaches, or remove one member.
     [LabFact]
     public Task With_one_member_unplugged_no_command_takes_a_second() => RequireOthersUntouchedAsync(
         Faults.Unplugged,
@@ -82,7 +82,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
 
         RequireHealthy();
 
-        // What was begun on the member that was lost, and the way back.
+        // Finish what was started on the lost member, and return to the original topology.
         Run("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false", Patience).RequireNoErrors();
     }
 

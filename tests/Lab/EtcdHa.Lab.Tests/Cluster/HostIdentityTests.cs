@@ -3,7 +3,7 @@ using static EtcdHa.Lab.Tests.Lab.MemberData;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Rule 2: the data on a host says which cluster and which member the host belongs to.</summary>
+/// <summary>The data on a host decides which cluster and which member the host belongs to.</summary>
 [Collection<OwnCluster>]
 public sealed class HostIdentityTests(OwnClusters clusters)
 {
@@ -24,7 +24,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
             ["Remove-EtcdMember"] = "-WhatIf",
         });
 
-        // The way out leaves that host alone, too.
+        // Replacing the member does not change that host either.
         using OperatorFolder old = folder.Copy("-old");
         folder.Succeed($"T | Repair-EtcdMember -Member infra1 -Address {Hosts[3].Address} -SkipSnapshot");
         folder.RequireNoDrift();

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>A cluster that runs stays up, whatever is asked for: a poller and a writer look on.</summary>
+/// <summary>A running cluster stays available during every command. A ClusterWatch checks that with reads and writes.</summary>
 public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
@@ -33,7 +33,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         static string WithExtraFlag(string manifest) => manifest.Replace("    - etcd\n", "    - etcd\n    - --max-wals=7\n", StringComparison.Ordinal);
     }
 
-    // Each member is away for 16 s, and its old etcd goes on answering for a while after the manifest has changed.
+    // Each member is down for 16 s, and its old etcd keeps answering for a while after the manifest has changed.
     [LabFact]
     public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
     {
@@ -134,7 +134,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void What_cannot_be_asked_counts_neither_as_healthy_nor_as_dead()
     {
-        // Reached by SSH only: it is asked that way. By nothing at all: it may be what holds the quorum, or not.
+        // A member that only SSH can reach is queried through SSH. A member that nothing can reach may or may not be part of the quorum.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
         {
             EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();

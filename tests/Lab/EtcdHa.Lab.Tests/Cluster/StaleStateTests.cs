@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Rule 3: a stale topology or staging folder never replaces something newer on the hosts.</summary>
+/// <summary>A stale topology or staging folder never replaces something newer on the hosts.</summary>
 [Collection<OwnCluster>]
 public sealed class StaleStateTests(OwnClusters clusters)
 {

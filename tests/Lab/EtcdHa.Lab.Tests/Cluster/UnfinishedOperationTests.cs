@@ -3,7 +3,7 @@ using static EtcdHa.Lab.Tests.Lab.MemberData;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Rule 5: every command knows about a restore, an upgrade, a CA rotation or a join that is not finished.</summary>
+/// <summary>Every command detects an unfinished restore, upgrade, CA rotation or join.</summary>
 [Collection<OwnCluster>]
 public sealed class UnfinishedOperationTests(OwnClusters clusters)
 {

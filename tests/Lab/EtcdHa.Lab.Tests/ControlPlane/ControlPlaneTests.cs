@@ -3,7 +3,10 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The hand-off to a control plane, whose part a member's host plays with a certificates directory of its own.</summary>
+/// <summary>
+/// The client files and health checks of a control plane. A member's host acts as the control plane, with a separate certificates
+/// directory.
+/// </summary>
 public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Directory = "/etc/control-plane/pki";

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>An API server follows the members, on a member's host that plays the control plane.</summary>
+/// <summary>Updates the etcd endpoints of an API server. A member's host acts as the control plane.</summary>
 public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Gone = "https://10.0.0.99:2379";

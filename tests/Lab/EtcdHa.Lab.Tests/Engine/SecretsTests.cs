@@ -5,9 +5,9 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>
-/// The whole procedure, a plan, a run of it and its report, with sudo passwords, an encrypted key and logins that fail, with everything said
-/// that can be said: no password, passphrase or key is in any stream, in a transcript, in what a host's processes show, in a host's logs and
-/// journals, or in a file of the workstation that is no key.
+/// Runs the guide's steps, a plan, an install and a report with all streams turned on. They use sudo passwords, an encrypted key and
+/// failing logins. No password, passphrase or key may appear in a stream, the transcript, a host's processes, logs or journals, or a
+/// workstation file other than a key file.
 /// </summary>
 [Collection<OwnCluster>]
 public sealed class SecretsTests(OwnClusters clusters) : IDisposable
@@ -95,7 +95,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         $topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh @with
         """);
 
-    // A key that differs, and another cluster's, are what a plan could show and a run would replace.
+    // Give the host a wrong key, which a plan could print and an install replaces.
     private void PlanRunAndReport(LabHost host)
     {
         host.Root("cp /etc/kubernetes/pki/etcd/peer.key /etc/kubernetes/pki/etcd/server.key");
@@ -112,7 +112,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             """);
     }
 
-    // What fails says more than what works.
+    // Errors print more details than successful commands do.
     private void Failures()
     {
         Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordIncorrect");
@@ -122,7 +122,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         Say("$Error | ForEach-Object { \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
     }
 
-    // Runs a script, shows what it wrote as the prompt would, and keeps all of every stream.
+    // Runs a script, displays its output as the console would, and keeps every stream.
     private void Say(string script, string? error = null)
     {
         ScriptResult result = _session.Run($". {{ {script} }} | ForEach-Object {{ $_ | Out-Default; $_ }}", TimeSpan.FromMinutes(4));

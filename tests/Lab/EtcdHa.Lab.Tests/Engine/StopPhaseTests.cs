@@ -3,8 +3,8 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>
-/// Ctrl+C in each phase of the work on a host: the prompt is back, what ran on the host is gone, also root's, and nothing lies
-/// half-written at a final path. A phase is held up by a program of the host that sleeps.
+/// Presses Ctrl+C at each stage of the work on a host. The prompt must return, the remote processes must exit (also those of root), and no
+/// final path may hold a partial file. A wrapper on the host sleeps to hold each stage open.
 /// </summary>
 public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
 {
@@ -47,7 +47,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
             : new EtcdSshTarget(Host.Address, 22, user) { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
         Stop("$other | Install-EtcdKubeletService", () => Wait("sleep 661"));
 
-        // A password that was not right yet is not tried again, not even to stop something: sudo's command ends by itself.
+        // A password that has not been accepted yet is not tried again, even to kill a process. The sudo command exits by itself.
         if (user == "ubuntu")
         {
             RequireGone("^sleep 661");
@@ -91,7 +91,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 671);
 
-        // Another user than the test's own, whose connection must stay usable.
+        // Use another user than the test does, because the test's own connection must stay usable.
         const string Sshd = "-f '^sshd.*operator@notty'";
         Use(new EtcdSshTarget(Host.Address, 22, "operator") { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
         using (new PlantedFault(() => Host.Root($"pkill -CONT {Sshd} || :")))
@@ -115,7 +115,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable slow = Slow("mv", "*/etcd/server.*", 4);
         Stop(Copy, () => Wait("sleep 4$"));
 
-        // Each rename sleeps, so the absence of a sleep proves nothing until the stage is gone.
+        // Each rename sleeps, so wait for the temporary directory to disappear before checking that no sleep is left.
         RequireNoStage();
         RequireGone("^sleep 4$");
         slow.Dispose();
@@ -142,7 +142,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         $"cp -p /etc/kubernetes/pki/etcd/{file} /run/lab-{file}; printf damaged > /etc/kubernetes/pki/etcd/{file}",
         $"cat /run/lab-{file} > /etc/kubernetes/pki/etcd/{file}; rm -f /run/lab-{file}");
 
-    // A program of the host that sleeps first when its arguments match.
+    // Wraps a program on the host, so that it sleeps first if its arguments match.
     private IDisposable Slow(string program, string arguments, int seconds) => Host.Plant($$"""
         cat > /usr/local/sbin/{{program}} <<'END'
         #!/bin/sh

@@ -67,14 +67,12 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.False(Session.Get<EtcdPlan>("plan").Single().IsEmpty);
         string[] changing = [.. Run("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name").RequireNoErrors().As<string>()];
 
-        // Where all members serve there is nothing to repair, restore or start and no alarm, with one version nothing to go back to, without an API server none to
-        // update: that is asked where there is (MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests).
-        // -WhatIf checks the host of a new member and the new address of a member that moves (MembershipTests).
-        // A migration needs a cluster that another tool manages (MigrationTests).
+        // These cmdlets have nothing to do on a healthy cluster that EtcdHa manages, or need another host or an API server. Their -WhatIf
+        // is tested in MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests and MigrationTests.
         string[] elsewhere = ["Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdExternalConfig"];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
-        // What an interrupted run left is cleaned up by the next one that changes something, or would: not by one that only says what it would do.
+        // The next real run cleans up after an interrupted run. A -WhatIf run must not.
         using IDisposable interrupted = Hosts[1].Plant(
             """
             mkdir -p /var/lib/etcdha/runs
@@ -92,7 +90,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
             Assert.True(Session.HostLines.Count > said, $"{name} -WhatIf said nothing.");
         }
 
-        // Where nothing is to be done there is nothing to ask about: then, too, neither lock nor journal nor file is written.
+        // With nothing to do, -WhatIf also writes no lock, journal or file.
         Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors();
 
         Assert.Equal(here, Here());
@@ -104,12 +102,14 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("what-if", Hosts[1].Root("ls /var/lib/etcdha/runs | grep what-if; [ ! -e /var/lib/etcdha/run ]"));
     }
 
-    // The staging folders and every file the commands name, and the home folder; there each PowerShell that ends leaves what it learnt of its start.
+    // The staging folders, the files that the commands name, and the home folder. PowerShell writes its startup profile to .cache, so that
+    // is left out.
     private string Here() => WorkstationFiles.Fingerprint(Cluster.Folder) + "\n"
         + string.Join('\n', WorkstationFiles.Fingerprint(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), mayRead: false)
             .Split('\n').Where(file => !file.Contains("/.cache", StringComparison.Ordinal)));
 
-    // Besides what the procedure places: locks, journals, temporary files, and the data directory, where the running etcd writes files of its own.
+    // The fingerprint, plus locks, journals, temporary files and the folders of the data directory. The running etcd changes the data
+    // files.
     private static string There(LabHost host) => host.Fingerprint() + "\n" + host.Root("""
         find /var/lib/etcd -type d -printf '%p %m %u:%g %i\n' | sort
         for state in /var/lib/etcdha /run/etcdha; do

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Clusters that others built are taken over: found from one host, compared, and left as they are.</summary>
+/// <summary>Imports clusters that were built by hand. Each is discovered from one host, compared, and left unchanged.</summary>
 [Collection<OwnCluster>]
 public sealed class ImportClusterTests(OwnClusters clusters)
 {
@@ -30,7 +30,7 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         ScriptResult imported = session.Run("$topology = Import-EtcdCluster $first -StagingPath $staging; $topology | Test-EtcdClusterHealth").RequireNoErrors();
         Assert.Equal(hosts.Select(h => (h.Name, true)), imported.As<EtcdEndpointHealth>().Select(row => (row.Member!.Name, row.Healthy)));
 
-        // The page's files of the kubelet are not ours byte for byte, and the import said so; a plan would change these and nothing else.
+        // The guide's kubelet files differ from EtcdHa's, and the import warned about that. A plan would change only these files.
         EtcdDifference[] differences = [.. session.Run("$topology | Compare-EtcdCluster").RequireNoErrors().As<EtcdDifference>()];
         EtcdPlan plan = session.Run("$topology | Get-EtcdPlan").RequireNoErrors().As<EtcdPlan>().Single();
         Assert.All(differences, d => Assert.Contains($"infra0, infra1, infra2: {d.Difference}", imported.Warnings[^1], StringComparison.Ordinal));
@@ -42,14 +42,14 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         string[] secrets = [.. Directory.EnumerateFiles(staging + "-keys", "*.key", SearchOption.AllDirectories).SelectMany(Secrets.OfFile), "PRIVATE KEY-----"];
         Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
 
-        // Once more, by the topology that came of it: the same bytes, and the one key that was asked for.
+        // Import again from the resulting topology. The file is the same, and only the requested CA key is copied.
         string topology = File.ReadAllText(staging + "/topology.yaml");
         session.Run("$again = $topology | Import-EtcdCluster -StagingPath $staging -IncludeCaKey").RequireNoErrors();
         Assert.Equal(topology, File.ReadAllText(staging + "/topology.yaml"));
         string key = Assert.Single(Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));
         Assert.Equal((hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key"), "600"), (Sha256(key), Mode(key)));
 
-        // With that key it is renewed as one of our own, and nothing more differs than before.
+        // With the CA key, a renewal works and adds no differences.
         string[] processes = [.. hosts.Select(h => h.Processes())];
         EtcdCertificateRenewal[] renewed = [.. session.Run("$again | Update-EtcdCertificate").RequireNoErrors().As<EtcdCertificateRenewal>()];
         Assert.Equal((12, 6), (renewed.Count(r => r.SerialNumber != r.OldSerialNumber), renewed.Count(r => r.ServedSerialNumber == r.SerialNumber)));

@@ -39,7 +39,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
         Run("$topology | Repair-EtcdMember -Member infra1 -SkipSnapshot");
         RequireCurrent();
 
-        // K: a repaired member's initial-cluster-state is not a difference.
+        // A repaired member's initial-cluster-state is not a difference.
         ScriptResult imported = Run("$topology | Import-EtcdCluster -StagingPath $mine/imported");
         Assert.DoesNotContain(imported.Warnings, warning => warning.Contains("initial-cluster-state", StringComparison.Ordinal));
         Assert.Equal(_session.Get<EtcdTopology>("topology").Single().ClusterId, imported.As<EtcdTopology>().Single().ClusterId);

@@ -3,11 +3,11 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Real clusters other than the documented one, each made by the pipeline on hosts that know nothing of it yet.</summary>
+/// <summary>Clusters that differ from the one in the kubeadm guide, each built with the guide's steps on clean hosts.</summary>
 [Collection<OwnCluster>]
 public sealed class ClusterVariantTests(OwnClusters clusters)
 {
-    // The image is one the lab has; the time is that of the manifest, the configuration and the certificates.
+    // The Kubernetes version decides the manifest, the configuration and the certificates. The image must be one that the lab has.
     [LabTheory]
     [InlineData("v1.21.14", "3.4.23", "v1beta2", "RSA-2048", "path: /health")]
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
@@ -57,7 +57,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         RequireCluster(built, hosts, "3.5.16");
     }
 
-    // A topology that three of five members are left in: the cluster's own list counts, and who was removed from it does not.
+    // The topology lists three of five members. The quorum follows etcd's member list, so a removed member does not count.
     [LabFact]
     public void A_topology_that_forgot_members_does_not_take_one_that_is_needed()
     {
@@ -69,7 +69,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         session.Set("topology", all with { Members = [.. all.Members.Take(3)] });
         string removed = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum.Members | Where-Object Name -EQ infra4 | ForEach-Object Id").RequireNoErrors().Text();
 
-        // etcd removes nobody before its peers have been connected for as long.
+        // etcd refuses to remove a member until its peers have been connected for 5 s.
         Thread.Sleep(TimeSpan.FromSeconds(6));
         Etcdctl.Run(hosts[0], all, $"https://{hosts[0].Address}:2379", "member remove " + removed);
         hosts[3].Root("mv /etc/kubernetes/manifests/etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done");
@@ -84,7 +84,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
     private Procedure Build(IReadOnlyList<LabHost> hosts, string topology) => Procedure.Run(hosts, clusters.Reset(), topology);
 
-    // Every member healthy in one cluster with one leader, and etcdctl on a host of the same opinion.
+    // All members are healthy, in one cluster with one leader, and etcdctl on a host agrees.
     private static void RequireCluster(Procedure built, IReadOnlyList<LabHost> hosts, string version)
     {
         Assert.Equal(hosts.Select(h => h.Name), built.Health.Select(h => h.Member!.Name).Order());
@@ -99,7 +99,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
             theirs.Select(row => (row.GetProperty("endpoint").GetString()!, row.GetProperty("health").GetBoolean())).Order());
     }
 
-    // The files are of the time asked for, and the manifest's own probe, run by hand, succeeds.
+    // The files match the requested version, and the manifest's probe succeeds.
     private static void RequireOnHosts(IReadOnlyList<LabHost> hosts, Procedure built, string api, string keyAlgorithm, string manifestLine)
         => Assert.All(hosts, host =>
         {

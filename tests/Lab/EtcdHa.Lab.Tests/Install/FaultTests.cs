@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The lab's own faults do what they say, and no more: other tests build on them.</summary>
+/// <summary>Other tests rely on the lab's injected faults, so each must have exactly its intended effect.</summary>
 public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";

@@ -4,7 +4,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>What the procedure left on the hosts, as the hosts' own stat, find and openssl see it.</summary>
+/// <summary>Checks the installed files with the hosts' own stat, find and openssl.</summary>
 public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
 {
     private static readonly string[] Leaves = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
@@ -39,7 +39,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
                 "644 ubuntu:ubuntu f /home/ubuntu/kubeadmcfg.yaml",
                 host.Root("find /home/ubuntu -mindepth 1 -maxdepth 1 ! -name .ssh ! -name '.bash*' ! -name .profile -printf '%m %u:%g %y %p\\n'"));
 
-            // A copy that another test made after the first build says existing.
+            // If another test has copied the file again since the first build, its cluster state is "existing".
             Assert.Equal(
                 File.ReadAllText(Path.Combine(Cluster.Staging, host.Name, "kubeadmcfg.yaml")),
                 host.Root("sed s/existing/new/ /home/ubuntu/kubeadmcfg.yaml") + "\n");
@@ -86,7 +86,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("apiserver-etcd-client", "TLS Web Client Authentication", false)]
     public void Openssl_prints_the_names_and_usages_kubeadm_gives_and_the_dates_we_report(string leaf, string usage, bool hasNames)
     {
-        // As it is now: another test renews one.
+        // Read the current certificates, because another test renews one.
         IReadOnlyList<EtcdCertificateSet> sets = Run<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -StagingPath $staging");
         Assert.All(Hosts, host =>
         {

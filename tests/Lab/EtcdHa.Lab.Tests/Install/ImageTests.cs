@@ -2,10 +2,10 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The image, pulled by the program of the host's container runtime before the kubelet needs it.</summary>
+/// <summary>Pulls the image with the tool of the host's container runtime, before the kubelet needs it.</summary>
 public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
 {
-    // Of the lab's images the one that is no cluster's here.
+    // An image of the lab that the shared cluster does not use.
     private const string Other = "3.5.16-0";
 
     [LabFact]

@@ -6,7 +6,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
-    // Notes how it was called and writes a manifest of its own, as the one of a later Kubernetes would.
+    // A fake kubeadm that records its calls and writes a different manifest, as a later Kubernetes version would.
     private const string Plant = $$"""
         mkdir -p /run/lab-kubeadm
         cp {{Manifest}} /run/lab-kubeadm/before.yaml

@@ -2,7 +2,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>One topology on hosts of many times: each kubelet is told what it understands, as the page of its time has it.</summary>
+/// <summary>
+/// One topology on hosts with different kubelet versions. Each kubelet is configured as in the kubeadm guide of its version.
+/// </summary>
 [Collection<OwnCluster>]
 public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
 {
@@ -36,7 +38,7 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
 
         Assert.All(Install(), row => Assert.Equal(EtcdChange.Unchanged, row.Status));
 
-        // Each is given the driver that its runtime does not have.
+        // Give each host the cgroup driver that its runtime does not use.
         Assert.All(Eras.Zip(hosts), pair => RequireRefused(pair.First.OtherDriver, pair.Second));
         Assert.Equal(files, hosts.Select(h => h.Fingerprint()));
         Assert.Equal(processes, hosts.Select(h => h.Processes()));

@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Faults planted in the files of infra1: each is named, keeps the manifest from being placed, and is mended by a copy.</summary>
+/// <summary>Faults in the files of infra1. Each is reported, blocks the manifest, and is repaired by Copy-EtcdMemberFiles.</summary>
 public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Pki = "/etc/kubernetes/pki";
@@ -10,7 +10,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
 
     private LabHost Host => Hosts[1];
 
-    // Saves the files first; undoing brings them back whatever happened since. The directories stay: the running etcd has them mounted.
+    // Saves the files first, and restores them on disposal. The directories are kept, because the running etcd has them mounted.
     private IDisposable Plant(string script)
         => Host.Plant($"cp -a {Pki} /run/lab-saved-pki\n{script}", $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
 
@@ -135,7 +135,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
 
     private string Staged(LabHost host, string name) => Path.Combine(Cluster.Staging, host.Name, "pki", name);
 
-    // The same topology's certificates by another CA.
+    // Certificates for the same topology from another CA.
     private string ForeignStaging()
     {
         string folder = Path.Combine(Cluster.Folder, "foreign-staging");

@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The documented page as it was for Kubernetes 1.13, on hosts of that time, run as its example script has it.</summary>
+/// <summary>Runs the example script for the kubeadm guide of Kubernetes 1.13, on hosts with that kubelet version.</summary>
 [Collection<OwnCluster>]
 public sealed class OldPageTests(OwnClusters clusters)
 {

@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Plans made of real hosts, run on them, and compared with them.</summary>
+/// <summary>Creates plans for real hosts, installs them, and compares the result.</summary>
 [Collection<OwnCluster>]
 public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : IDisposable
 {
@@ -134,7 +134,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         return hosts;
     }
 
-    // A member is down when its port refuses; one that is slow to answer, as while a leader is elected on a busy machine, is not.
+    // A member counts as down only if its port refuses connections. It can be slow during an election on a busy machine.
     private static void Watch(EtcdTopology topology, string staging, ConcurrentBag<int> down, CancellationToken stop)
     {
         using var session = new LabSession();

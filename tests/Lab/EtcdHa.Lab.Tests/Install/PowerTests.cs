@@ -11,7 +11,7 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         LabEnvironment.Lab("off", off.Name);
         using (new PlantedFault(() => LabEnvironment.Lab("on", off.Name)))
         {
-            // The others need an election when the leader went.
+            // If that host was the leader, the others need an election first.
             IReadOnlyList<EtcdEndpointHealth> rows = Eventually(
                 () => Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeout 3"),
                 rows => rows.Count(r => r.Healthy) == 2);
@@ -59,7 +59,7 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdMemberFiles -StagingPath $staging -Quiet"));
     }
 
-    // Everything the procedure placed, with owner, mode and content. Files written after the first build say existing, not new.
+    // Every installed file with its owner, mode and hash. Files written after the first build have the cluster state "existing".
     private static string Contents(LabHost host) => host.Root("""
         find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -printf '%p %m %u:%g ' -exec sh -c 'sed s/existing/new/ "$1" | sha256sum' - {} \; | sort
         """);

@@ -5,7 +5,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>A host that cannot be worked on is one error that names it; nothing is touched there, and the others go on.</summary>
+/// <summary>An SSH or sudo failure is one error that names the host. That host is not changed, and the other hosts continue.</summary>
 public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
 {
     private LabHost Host => Hosts[1];
@@ -69,7 +69,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);
     }
 
-    // infra1 by another target, and everything the cluster has.
+    // Sets $other to the cluster's topology, with another SSH target for infra1.
     private void Use(EtcdSshTarget target)
     {
         EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { SshTarget = target } : m)];
@@ -98,7 +98,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
         ForgiveFailedLogins(id);
     }
 
-    // After three failed logins sshd closes its door to their source for a while (PerSourcePenalties); it forgets them with a restart.
+    // After three failed logins, sshd blocks their source address for a while (PerSourcePenalties). A restart clears the penalty.
     private void ForgiveFailedLogins(string id)
     {
         if (id == "SshAuthenticationFailed")

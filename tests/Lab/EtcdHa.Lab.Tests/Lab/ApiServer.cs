@@ -1,7 +1,9 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Stands in for a control plane's API server on a host: a static pod that ends when it cannot reach etcd as told, and else answers
-/// <c>/readyz</c>. A kubectl beside it has kubeadm's ConfigMap, and refuses to replace one that was changed meanwhile.</summary>
+/// <summary>
+/// A fake API server: a static pod that exits if it cannot reach etcd with its flags, and otherwise answers <c>/readyz</c>. A fake kubectl
+/// holds kubeadm's ConfigMap, and refuses to replace it if it has changed since it was read.
+/// </summary>
 internal static class ApiServer
 {
     public const string Manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml";
@@ -41,13 +43,15 @@ internal static class ApiServer
     private const string ConfigMap =
         """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"kubeadm-config","namespace":"kube-system","resourceVersion":"7"},"data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  external:\n    caFile: /etc/kubernetes/pki/etcd/ca.crt\n    endpoints:\n    - OLD\n    keyFile: /key\nkind: ClusterConfiguration\n"}}""";
 
-    /// <summary>Starts it on a member's host, with that member as its etcd.</summary>
+    /// <summary>Starts the API server on a member's host, with that member as its etcd.</summary>
     public static IDisposable Run(LabHost host) => Run(host, $"https://{host.Address}:2379");
 
-    /// <summary>The ID of its process. Fails unless it is ready.</summary>
+    /// <summary>Returns the process ID. Fails unless the API server is ready.</summary>
     public static string ReadyProcess(LabHost host) => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
 
-    /// <summary>Starts it with some <c>--etcd-servers</c> and waits until it lives; disposing takes everything away again.</summary>
+    /// <summary>
+    /// Starts the API server with the given <c>--etcd-servers</c>, and waits until it is ready. Disposing the result removes it.
+    /// </summary>
     public static IDisposable Run(LabHost host, string servers, string? image = null) => host.Plant(
         $"""
         put() {"{"} cat > "$1"; chmod 755 "$1"; {"}"}

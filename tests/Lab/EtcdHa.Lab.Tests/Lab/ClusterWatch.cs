@@ -3,19 +3,19 @@ using System.Diagnostics;
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>
-/// Looks at a cluster ten times a second while something is done to it: which endpoints answer, how many etcd processes the hosts have, and whether a key can be
-/// written. Its connections are its own: it sees what any client sees, whatever the module believes.
+/// Checks a cluster ten times a second: which endpoints answer, how many etcd processes run, and whether a key can be written. It uses its
+/// own connections, so it sees what any client sees, independently of the module.
 /// </summary>
 internal sealed class ClusterWatch : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
-    // Longer than an election takes: that the leader went is no fault of those that stay. Who refuses or hangs up is unhealthy at once.
+    // Longer than an election, so that losing the leader does not mark the others unhealthy. A refused or closed connection counts at once.
     private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WriteDeadline = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
 
-    // A write has failed when no endpoint took it, each asked twice.
+    // A write has failed when every endpoint was tried twice without success.
     private const int WriteRounds = 2;
 
     private readonly CancellationTokenSource _stop = new();
@@ -34,9 +34,9 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _log = new WatchLog([.. hosts.Select(h => h.Name)]);
     }
 
-    /// <summary>Starts to look. What it finds counts once everything had its first turn.</summary>
-    /// <param name="hosts">The members' hosts.</param>
-    /// <param name="staging">The cluster's staging folder, for the client certificate.</param>
+    /// <summary>
+    /// Starts the watch. Results count only after the first round of checks. The client certificate comes from the staging folder.
+    /// </summary>
     public static async Task<ClusterWatch> StartAsync(IReadOnlyList<LabHost> hosts, string staging)
     {
         var observer = new ClusterWatch(hosts, staging);
@@ -47,7 +47,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
         return observer;
     }
 
-    /// <summary>Looks on before anything is done to the cluster: how long writes took then stays beside what is seen afterwards.</summary>
+    /// <summary>Measures writes on the undisturbed cluster, as a baseline for the report.</summary>
     public async Task CalmAsync()
     {
         _log.Begin();
@@ -55,7 +55,6 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _log.Begin(wasCalm: true);
     }
 
-    /// <summary>Waits until the watch has seen something.</summary>
     public async Task UntilAsync(Func<WatchReport, bool> isSeen)
     {
         for (long start = Stopwatch.GetTimestamp(); !isSeen(Seen()); await Task.Delay(Period).ConfigureAwait(false))
@@ -67,10 +66,9 @@ internal sealed class ClusterWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>What was seen until now.</summary>
     public WatchReport Seen() => _log.Report();
 
-    /// <summary>Ends it. Its key goes.</summary>
+    /// <summary>Stops the watch and deletes its key.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
@@ -128,7 +126,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _log.WriteFailed(string.Join("; ", errors));
     }
 
-    // As etcd's own client does: a member that starts takes connections before it can answer, and is passed over while others are there.
+    // Skips unhealthy members, as etcd's own client does. A starting member accepts connections before it can answer.
     private WatchedEndpoint NextWriter()
     {
         for (int passed = 0; passed < _writers.Length && !_log.IsHealthy(_writers[_turn % _writers.Length].Host.Name); passed++)

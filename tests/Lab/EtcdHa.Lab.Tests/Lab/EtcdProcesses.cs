@@ -6,12 +6,12 @@ using Microsoft.Win32.SafeHandles;
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>
-/// Counts the etcd processes of the lab's hosts, seen from this machine: a host's processes are in cgroups named after the lab and the host. No program is started
-/// for it and no host is asked.
+/// Counts the etcd processes of the lab's hosts in this machine's /proc, without starting a program or querying a host. A host's processes
+/// are in cgroups named after the lab and the host.
 /// </summary>
 internal sealed partial class EtcdProcesses
 {
-    // A process may become etcd some time after its start. Young ones are looked at every time, all of them every so many times.
+    // A process may exec etcd some time after its start. It is checked in each of its first 20 rounds, and then in every 20th round.
     private const int Youth = 20;
 
     private readonly Dictionary<int, int> _others = [];
@@ -22,12 +22,12 @@ internal sealed partial class EtcdProcesses
 
     private EtcdProcesses(string lab, string[] hosts) => (_lab, _hosts) = (lab, hosts);
 
-    /// <summary>Null where a host is a kernel of its own, which shows this machine none of its processes.</summary>
+    /// <summary>Null if the hosts have their own kernels, whose processes this machine cannot see.</summary>
     public static EtcdProcesses? OfThisLab() => LabEnvironment.Driver == "nspawn"
         ? new EtcdProcesses($"/etcdha-lab-{LabEnvironment.Network}/", [.. LabEnvironment.AllHosts().Select(h => h.Name)])
         : null;
 
-    /// <summary>The number on each host.</summary>
+    /// <summary>The number of etcd processes on each host.</summary>
     public IReadOnlyDictionary<string, int> Count()
     {
         var found = _hosts.ToDictionary(h => h, _ => 0);
@@ -54,7 +54,7 @@ internal sealed partial class EtcdProcesses
         return found;
     }
 
-    // Null for what is no running etcd of this lab.
+    // Null unless the process is a running etcd of this lab.
     private string? HostOf(string process)
     {
         string stat = Read(process + "/stat");
@@ -68,7 +68,7 @@ internal sealed partial class EtcdProcesses
         return lab < 0 ? null : HostName().Match(groups, lab + _lab.Length).Value;
     }
 
-    // Empty when it ended meanwhile.
+    // Empty if the process has exited.
     private string Read(string path)
     {
         try

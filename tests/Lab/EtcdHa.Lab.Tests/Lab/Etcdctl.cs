@@ -3,17 +3,12 @@ using System.Text.Json;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>etcd's own client, which is in etcd's image; the host mounts the certificates into the container at their own paths.</summary>
+/// <summary>Runs the etcdctl of etcd's image. The certificates have the same paths in the container as on the host.</summary>
 internal static class Etcdctl
 {
     private static readonly TimeSpan ReconfigurationPatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs a command in the member's container, behind the module's back.</summary>
-    /// <param name="host">The host whose member is asked.</param>
-    /// <param name="topology">Where the certificates lie.</param>
-    /// <param name="endpoint">A client URL.</param>
-    /// <param name="command">Such as <c>member list</c>.</param>
-    /// <returns>What it printed.</returns>
+    /// <summary>Runs a command such as <c>member list</c> in the member's container, and returns its output.</summary>
     public static string Run(LabHost host, EtcdTopology topology, string endpoint, string command)
     {
         string pki = topology.CertificatesDirectory + "/etcd";
@@ -21,8 +16,10 @@ internal static class Etcdctl
             + $" --key={pki}/healthcheck-client.key --endpoints='{endpoint}' {command}");
     }
 
-    /// <summary>Adds a learner, which leaves the quorum as it is. etcd refuses that until its members have been connected for 5 s.</summary>
-    /// <returns>Its ID.</returns>
+    /// <summary>
+    /// Adds a learner, which does not change the quorum, and returns its ID. etcd refuses that until its members have been connected for 5
+    /// s.
+    /// </summary>
     public static string AddMember(LabHost host, EtcdTopology topology, string name, string peerUrl)
     {
         long start = Stopwatch.GetTimestamp();
@@ -39,7 +36,7 @@ internal static class Etcdctl
         }
     }
 
-    /// <summary>All members have one hash of their keys (HashKV). Nobody writes meanwhile.</summary>
+    /// <summary>Requires that all members have the same HashKV. Nothing may write during the check.</summary>
     public static void RequireSameData(LabHost host, EtcdTopology topology)
     {
         string[] hashes =
@@ -51,8 +48,7 @@ internal static class Etcdctl
         Assert.Single(hashes.Distinct());
     }
 
-    /// <summary>As <see cref="Run"/>, for a command that answers with an array.</summary>
-    /// <returns>The elements of its JSON answer.</returns>
+    /// <summary>Like <see cref="Run"/>, but returns the elements of a JSON array.</summary>
     public static IReadOnlyList<JsonElement> Json(LabHost host, EtcdTopology topology, string endpoint, string command)
         => [.. JsonDocument.Parse(Run(host, topology, endpoint, command + " --write-out=json")).RootElement.EnumerateArray()];
 }

@@ -1,9 +1,9 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>What happens to hosts in their life. Disposing a fault undoes it.</summary>
+/// <summary>Faults that tests inject into hosts. Disposing a fault undoes it.</summary>
 internal static class Faults
 {
-    /// <summary>The host's cable is pulled: it runs on, and nobody reaches it. (A power cut is the lab's own command: <c>cut</c>.)</summary>
+    /// <summary>Takes the host's network link down; the host keeps running. For a power cut, use the lab's <c>cut</c> command.</summary>
     public static IDisposable Unplugged(LabHost host)
     {
         Cable(host, "down");
@@ -20,13 +20,13 @@ internal static class Faults
             => LocalProgram.Run("ip", ["route", verb, "unreachable", host.Address], null, TimeSpan.FromSeconds(10)).RequireSuccess();
     }
 
-    /// <summary>sshd is closed to this machine, and etcd is not.</summary>
+    /// <summary>Blocks SSH from this machine. etcd stays reachable.</summary>
     public static IDisposable WithoutSsh(LabHost host) => Firewall.Refuse($"ip daddr {host.Address} tcp dport 22");
 
-    /// <summary>Neither this machine nor the other members reach the host's etcd, nor does it reach them; SSH works.</summary>
+    /// <summary>Blocks the host's etcd traffic in both directions. SSH still works.</summary>
     public static IDisposable WithoutEtcdPorts(LabHost host)
     {
-        // What it opens itself counts, too: over that alone it would be a member, and even the leader.
+        // Block outgoing connections too. With those alone, the host could stay a member, and even the leader.
         IDisposable[] closed =
         [
             Firewall.Drop($"ip daddr {host.Address} tcp dport {{ 2379, 2380 }}"),
@@ -36,10 +36,10 @@ internal static class Faults
         return new PlantedFault(() => Array.ForEach(closed, path => path.Dispose()));
     }
 
-    /// <summary>The kubelet is stopped; etcd runs on.</summary>
+    /// <summary>Stops the kubelet. etcd keeps running.</summary>
     public static IDisposable StoppedKubelet(LabHost host) => host.Plant("systemctl stop kubelet", "systemctl start kubelet");
 
-    /// <summary>The host's kubelet takes the time that real ones take: 16 s from one etcd to the next.</summary>
+    /// <summary>Makes the kubelet as slow as a real one: 16 s from the old etcd to the new one.</summary>
     public static IDisposable KubeletAsInLife(LabHost host)
         => host.Plant("echo KUBELET_PACE=real > /etc/default/kubelet-standin", "rm -f /etc/default/kubelet-standin");
 
@@ -47,9 +47,7 @@ internal static class Faults
     public static IDisposable MountNoExec(LabHost host, string folder) => host.Plant(
         $"mkdir -p {folder}; mount --bind {folder} {folder}; mount -o remount,bind,noexec {folder}", $"umount --lazy {folder}");
 
-    /// <summary>Another etcd beside the member's, on ports and data of its own.</summary>
-    /// <param name="host">The host.</param>
-    /// <param name="imageTag">Such as 3.5.16-0.</param>
+    /// <summary>Starts a second etcd with its own ports and data. The image tag is one such as 3.5.16-0.</summary>
     public static IDisposable SecondEtcd(LabHost host, string imageTag) => host.Plant(
         $"""
         podman run -d --name second-etcd --network host registry.k8s.io/etcd:{imageTag} etcd --name second --data-dir /tmp/second \
@@ -57,7 +55,7 @@ internal static class Faults
         """,
         "podman rm --force --time 0 second-etcd >/dev/null");
 
-    /// <summary>A program on one host is connected to another one's etcd, as a client that nobody thought of.</summary>
+    /// <summary>Connects a client that the topology does not know from one host to the etcd of another.</summary>
     public static IDisposable Client(LabHost from, LabHost to)
     {
         const string Pair = "/etc/kubernetes/pki/etcd/healthcheck-client";

@@ -1,23 +1,22 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Rules of the packet filter on this side of the lab's network, each in tables of its own: several can hold at once.</summary>
+/// <summary>
+/// Firewall rules on this machine's side of the lab network. Each rule has its own table, so several can be active. Disposing a rule
+/// removes it.
+/// </summary>
 internal static class Firewall
 {
     private static int _count;
 
-    /// <summary>Drops what this machine sends.</summary>
-    /// <param name="rule">What is dropped, such as <c>tcp dport 22</c>.</param>
-    /// <returns>Disposing opens the way again.</returns>
+    /// <summary>Drops packets from this machine that match a rule such as <c>tcp dport 22</c>.</summary>
     public static IDisposable Drop(string rule) => Plant("inet", "output", rule, "drop");
 
-    /// <summary>Answers what this machine sends as a closed port does.</summary>
-    /// <param name="rule">What is refused; TCP only.</param>
-    /// <returns>Disposing opens the way again.</returns>
+    /// <summary>Rejects matching TCP packets from this machine, as a closed port does.</summary>
     public static IDisposable Refuse(string rule) => Plant("inet", "output", rule, "reject with tcp reset");
 
-    /// <summary>Drops what the hosts send each other, in one direction: the rule says which.</summary>
-    /// <param name="rule">What is dropped, such as <c>ip saddr 10.0.0.6 ip daddr 10.0.0.7 tcp dport 2380</c>.</param>
-    /// <returns>Disposing opens the way again.</returns>
+    /// <summary>
+    /// Drops packets between hosts in one direction, with a rule such as <c>ip saddr 10.0.0.6 ip daddr 10.0.0.7 tcp dport 2380</c>.
+    /// </summary>
     public static IDisposable DropBetweenHosts(string rule) => Plant("bridge", "forward", rule, "drop");
 
     private static PlantedFault Plant(string family, string hook, string rule, string verdict)

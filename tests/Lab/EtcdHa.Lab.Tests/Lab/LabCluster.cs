@@ -11,7 +11,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 [CollectionDefinition]
 public sealed class SharedCluster : ICollectionFixture<LabCluster>;
 
-/// <summary>The cluster most tests share: built once by the documented procedure on hosts that know nothing of it yet, gone afterwards.</summary>
+/// <summary>The cluster that most tests share. It is built once with the guide's steps on clean hosts, and removed afterwards.</summary>
 public sealed class LabCluster : IDisposable
 {
     private readonly DirectoryInfo? _folder;
@@ -41,18 +41,17 @@ public sealed class LabCluster : IDisposable
     /// <summary>infra0, infra1, infra2.</summary>
     internal IReadOnlyList<LabHost> Hosts { get; } = [];
 
-    /// <summary>What the first run of the procedure wrote.</summary>
+    /// <summary>The results of the first build.</summary>
     internal Procedure Built => _built ?? throw new InvalidOperationException("There is no lab.");
 
     internal EtcdTopology Topology => Built.Topology;
 
-    /// <summary>A folder for the tests' own files, gone afterwards.</summary>
+    /// <summary>A temporary folder for the tests' own files.</summary>
     internal string Folder => _folder!.FullName;
 
-    /// <summary>The staging folder of the procedure.</summary>
     internal string Staging => Path.Combine(Folder, "staging");
 
-    /// <summary>Hosts as before the procedure: the lab can be used for another cluster at once.</summary>
+    /// <summary>Resets the hosts, so that the lab is ready for another cluster.</summary>
     public void Dispose()
     {
         if (_folder is not null)

@@ -29,7 +29,6 @@ public static class LabEnvironment
     /// <summary>The network namespace, which is the lab's name.</summary>
     internal static string Network => Variable("ETCDHA_LAB_NETNS");
 
-    /// <summary>Every host that the lab has.</summary>
     internal static IReadOnlyList<LabHost> AllHosts() => Hosts(Variable("ETCDHA_LAB_HOSTS").Split(' ').Length);
 
     /// <summary>The first hosts, by their IPv4 addresses; a lab may have more.</summary>
@@ -38,7 +37,7 @@ public static class LabEnvironment
     /// <summary>The same hosts by their IPv6 addresses.</summary>
     internal static IReadOnlyList<LabHost> Hosts6(int count = 3) => Hosts("ETCDHA_LAB_HOSTS6", count);
 
-    /// <summary>Returns the hosts to their state before the procedure.</summary>
+    /// <summary>Returns the hosts to their state before any installation.</summary>
     internal static void Reset()
     {
         Lab("reset");

@@ -15,7 +15,7 @@ internal sealed class LabFactAttribute : FactAttribute
     }
 }
 
-/// <summary>A table of tests that need the lab's hosts.</summary>
+/// <summary>A theory that needs the lab's hosts; skipped where there is no lab.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class LabTheoryAttribute : TheoryAttribute
 {

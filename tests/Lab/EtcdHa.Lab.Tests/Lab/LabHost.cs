@@ -1,9 +1,9 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>One of the lab's hosts, looked at and tampered with by OpenSSH's own client, so not through the code under test.</summary>
+/// <summary>A lab host. Tests inspect and change it with the OpenSSH client, independently of the code under test.</summary>
 internal sealed record LabHost(string Name, string Address)
 {
-    // Everything the procedure may write, with owner, mode and time; contents by hash.
+    // Every path that an installation may write, with its owner, mode, time and hash.
     private const string FingerprintScript = """
         set -- /etc/kubernetes /etc/systemd/system /usr/lib/systemd/system/kubelet.service.d /home
         ! command -v crictl >/dev/null || crictl images
@@ -39,8 +39,7 @@ internal sealed record LabHost(string Name, string Address)
         ? ["-o", "ControlMaster=auto", "-o", "ControlPersist=120", "-o", $"ControlPath={LabEnvironment.State}/ssh-{Name}"]
         : [];
 
-    /// <summary>Runs a script as root and expects it to succeed.</summary>
-    /// <returns>What it printed, without the last line end.</returns>
+    /// <summary>Runs a script as root, requires success, and returns its output without the final newline.</summary>
     public string Root(string script, int timeoutSec = 60) => TryRoot(script, timeoutSec).RequireSuccess().Output.TrimEnd('\n');
 
     /// <summary>Runs a script as root.</summary>
@@ -51,16 +50,18 @@ internal sealed record LabHost(string Name, string Address)
     public bool AcceptsLogin(int timeoutSec) => LocalProgram.Run(
         "ssh", ["-F", LabEnvironment.SshConfig, "-o", $"ConnectTimeout={timeoutSec}", Name, "true"], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
-    /// <summary>Waits until the kubelet has done what the manifest says, and etcd serves: it takes a moment to see a changed file.</summary>
+    /// <summary>
+    /// Waits until the kubelet runs the current manifest and etcd is healthy. The kubelet notices a changed file with a delay.
+    /// </summary>
     public void Settle() => Root(SettleScript, timeoutSec: 180);
 
-    /// <summary>Every file and directory the procedure may touch, as text to compare.</summary>
+    /// <summary>Every file and directory that an installation may change, as text to compare.</summary>
     public string Fingerprint() => Root(FingerprintScript);
 
     /// <summary>SHA-256 of a file, lower-case hex.</summary>
     public string Sha256(string path) => Root($"sha256sum < '{path}'")[..64];
 
-    /// <summary>Writes a file with owner root and the mode its name asks for.</summary>
+    /// <summary>Writes a file as root, with mode 0600 for a key and 0644 otherwise.</summary>
     public void Write(string path, string content)
     {
         PlantedFault.WasAnyUndone = true;
@@ -68,14 +69,14 @@ internal sealed record LabHost(string Name, string Address)
             + $"chmod {(path.EndsWith(".key", StringComparison.Ordinal) ? "0600" : "0644")} '{path}'");
     }
 
-    /// <summary>When the kubelet's and etcd's processes were started, and by which number they go.</summary>
+    /// <summary>The process IDs and start times of the kubelet and etcd.</summary>
     public string Processes() => Root("""
         for pid in $(systemctl show -p MainPID --value kubelet) $(pgrep -x etcd); do
             printf '%s %s\n' "$(cat "/proc/$pid/comm")" "$pid:$(cut -d' ' -f22 "/proc/$pid/stat")"
         done
         """);
 
-    /// <summary>Tampers with the host; disposing undoes it.</summary>
+    /// <summary>Injects a fault with a script. Disposing the result runs the undo script.</summary>
     public IDisposable Plant(string script, string undo)
     {
         var fault = new PlantedFault(() => Root(undo));
@@ -91,14 +92,13 @@ internal sealed record LabHost(string Name, string Address)
         }
     }
 
-    /// <summary>The host's name.</summary>
     public override string ToString() => Name;
 }
 
-/// <summary>Something to be undone.</summary>
+/// <summary>An injected fault. Disposing it undoes the fault.</summary>
 internal sealed class PlantedFault(Action undo) : IDisposable
 {
-    /// <summary>True when something was put back, which may restart an etcd a moment later.</summary>
+    /// <summary>True after a fault was undone, which may restart etcd a moment later.</summary>
     public static bool WasAnyUndone { get; set; }
 
     public void Dispose()

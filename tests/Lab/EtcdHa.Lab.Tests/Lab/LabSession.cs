@@ -5,7 +5,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>A PowerShell session with the module, whose scripts end within a time.</summary>
+/// <summary>A PowerShell session with the module, in which every script has a timeout.</summary>
 internal sealed class LabSession : IDisposable
 {
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
@@ -19,7 +19,6 @@ internal sealed class LabSession : IDisposable
 
     public void Set(string name, object? value) => _session.Runspace.SessionStateProxy.SetVariable(name, value);
 
-    /// <summary>A variable's objects.</summary>
     public IReadOnlyList<T> Get<T>(string name)
     {
         object? value = _session.Runspace.SessionStateProxy.GetVariable(name);
@@ -27,7 +26,7 @@ internal sealed class LabSession : IDisposable
         return [.. ScriptResult.Rows<T>(items.Cast<object?>().Where(o => o is not null).Select(o => o is PSObject shell ? shell.BaseObject : o))];
     }
 
-    /// <summary>Runs a script; it is stopped when the time is over.</summary>
+    /// <summary>Runs a script, and stops it at the timeout.</summary>
     public ScriptResult Run(string script, TimeSpan? timeout = null)
     {
         using PowerShell shell = _session.Create(script);

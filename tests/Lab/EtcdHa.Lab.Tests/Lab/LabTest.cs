@@ -13,7 +13,7 @@ public abstract class LabTest : IDisposable
         ArgumentNullException.ThrowIfNull(cluster);
         Cluster = cluster;
 
-        // The kubelet takes a moment to see a file that the test before put back.
+        // The kubelet needs a moment to notice a file that the previous test restored.
         if (PlantedFault.WasAnyUndone)
         {
             Parallel.ForEach(cluster.Hosts, host => host.Settle());

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Runs a program of this machine, within a time.</summary>
+/// <summary>Runs a program on this machine, with a timeout.</summary>
 internal static class LocalProgram
 {
     public static ProgramResult Run(string file, IEnumerable<string> arguments, string? input, TimeSpan timeout)
@@ -37,12 +37,12 @@ internal static class LocalProgram
         }
         catch (IOException)
         {
-            // The program ended without reading all of it: its exit code says how.
+            // The program exited without reading all of its input. Its exit code reports the problem.
         }
     }
 }
 
-/// <summary>What a program left behind.</summary>
+/// <summary>The exit code and output of a program.</summary>
 internal sealed record ProgramResult(string Command, int ExitCode, string Output, string Errors)
 {
     public ProgramResult RequireSuccess() => ExitCode == 0

@@ -3,25 +3,24 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>One member's manifest as other hands write it. etcd understands every form, and is the same member.</summary>
+/// <summary>Rewrites a manifest into the other forms that people use. Every form starts the same member.</summary>
 internal static partial class ManifestForms
 {
     /// <summary>Where <see cref="ConfigurationFile"/> expects its file.</summary>
     public const string ConfigurationPath = "/etc/etcd/etcd.conf.yaml";
 
-    /// <summary><c>- --name</c>, <c>- infra0</c>. Go's flags take true and false behind an equals sign only.</summary>
+    /// <c>- --name</c>, <c>- infra0</c>. Go accepts the value of a Boolean flag only after an equals sign.
     public static string TwoWords(string manifest) => Flag().Replace(manifest, flag =>
         IsSwitch(flag) ? flag.Value : $"    - --{flag.Groups["name"].Value}\n    - {Quoted(flag)}\n");
 
     /// <summary><c>- -name=infra0</c>.</summary>
     public static string OneDash(string manifest) => Flag().Replace(manifest, "    - -${name}=${value}\n");
 
-    /// <summary><c>ETCD_NAME</c> and its like in the container's environment, and no flag.</summary>
+    /// <summary>Environment variables such as <c>ETCD_NAME</c>, and no flags.</summary>
     public static string Environment(string manifest) => WithoutFlags(manifest, "    env:\n" + string.Concat(Flag().Matches(manifest).Select(flag =>
         $"    - name: ETCD_{flag.Groups["name"].Value.Replace('-', '_').ToUpperInvariant()}\n      value: \"{flag.Groups["value"].Value}\"\n")));
 
-    /// <summary>One flag, which names a file with all others.</summary>
-    /// <returns>The manifest, and what belongs into the file.</returns>
+    /// <summary>A single <c>--config-file</c> flag. Returns the manifest and the content of that file.</summary>
     public static (string Manifest, string Configuration) ConfigurationFile(string manifest)
     {
         string folder = Path.GetDirectoryName(ConfigurationPath)!;
@@ -43,7 +42,7 @@ internal static partial class ManifestForms
         _ => "",
     };
 
-    // Inside its section a peer's setting has the client's name. Times are nanoseconds there.
+    // In the configuration file, peer settings have no "peer-" prefix, and durations are in nanoseconds.
     private static string Setting(Match flag)
     {
         string name = flag.Groups["name"].Value;
@@ -54,7 +53,7 @@ internal static partial class ManifestForms
 
     private static bool IsSwitch(Match flag) => flag.Groups["value"].Value is "true" or "false";
 
-    // A number would be no text to the kubelet.
+    // The kubelet rejects an unquoted number as an argument.
     private static string Quoted(Match flag)
         => flag.Groups["value"].Value is var value && value.All(char.IsAsciiDigit) ? $"\"{value}\"" : value;
 

@@ -1,6 +1,6 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>A member's data, read and destroyed behind the module's back.</summary>
+/// <summary>Reads and destroys a member's data without the module.</summary>
 internal static class MemberData
 {
     public const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";

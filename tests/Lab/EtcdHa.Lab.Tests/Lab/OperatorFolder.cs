@@ -109,10 +109,7 @@ internal sealed class OperatorFolder : IDisposable
         Succeed(advice[advice.IndexOf("$topology = ", StringComparison.Ordinal)..]);
     }
 
-    /// <summary>Runs a script in a process of its own, and kills that process when a condition holds on a host.</summary>
-    /// <param name="script">The script.</param>
-    /// <param name="host">The host to watch.</param>
-    /// <param name="condition">A shell command that succeeds when the moment has come.</param>
+    /// <summary>Runs a script in a separate process, and kills that process as soon as a shell condition succeeds on the host.</summary>
     public void RunAndKill(string script, LabHost host, string condition)
     {
         using Process process = Start(script);

@@ -3,10 +3,9 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>What a cmdlet that works on hosts did: which it wrote a result for, and the errors of the others.</summary>
+/// <summary>The members for which a cmdlet wrote a result, and its errors.</summary>
 internal sealed record Outcome(IReadOnlyList<string> Members, IReadOnlyList<ErrorRecord> Errors)
 {
-    /// <summary>The one error.</summary>
     public ErrorRecord Error => Assert.Single(Errors);
 
     public static Outcome Of(ScriptResult result)
@@ -17,7 +16,7 @@ internal sealed record Outcome(IReadOnlyList<string> Members, IReadOnlyList<Erro
         return new Outcome(members, result.Errors);
     }
 
-    /// <summary>Exactly one error, of the id, that names the host and says what to do.</summary>
+    /// <summary>Requires exactly one error, which has the ID, names the member and recommends an action.</summary>
     public void RequireOneError(string id, string member)
     {
         ErrorRecord error = Error;

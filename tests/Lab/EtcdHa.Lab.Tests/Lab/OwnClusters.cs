@@ -1,23 +1,21 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>The tests that make a cluster of their own, one after the other, on the same hosts.</summary>
+/// <summary>The tests that build their own cluster. They run one at a time on the same hosts.</summary>
 [CollectionDefinition]
 public sealed class OwnCluster : ICollectionFixture<OwnClusters>;
 
-/// <summary>A folder for the clusters' staging folders; at the end the hosts are as before the procedure.</summary>
+/// <summary>Holds the staging folders of these tests, and resets the hosts at the end.</summary>
 public sealed class OwnClusters : IDisposable
 {
     private readonly DirectoryInfo? _folder = LabEnvironment.IsUp ? Directory.CreateTempSubdirectory("etcdha-lab-") : null;
 
-    /// <summary>Makes the hosts as before the procedure.</summary>
-    /// <returns>A staging folder that is not there yet.</returns>
+    /// <summary>Resets the hosts, and returns the path of a staging folder that does not exist yet.</summary>
     internal string Reset()
     {
         LabEnvironment.Reset();
         return Path.Combine(_folder!.FullName, Path.GetRandomFileName());
     }
 
-    /// <summary>Removes the folder and resets the hosts.</summary>
     public void Dispose()
     {
         if (_folder is not null)

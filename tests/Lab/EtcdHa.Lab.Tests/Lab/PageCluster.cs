@@ -2,11 +2,13 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>A cluster that this module did not build: by the documented page's own shell text, with openssl in the place of kubeadm's
-/// certificates and manifests that a real kubeadm wrote.</summary>
+/// <summary>
+/// A cluster built without the module, with the shell commands of the kubeadm guide. OpenSSL creates the certificates, and the manifests
+/// are golden files that a real kubeadm wrote.
+/// </summary>
 internal static class PageCluster
 {
-    /// <summary>The page since 1.27: a configuration file, in the folder of the drop-ins.</summary>
+    /// <summary>The guide since Kubernetes 1.27: a configuration file in the drop-in folder.</summary>
     public const string ConfigurationFile = """
         cat << EOF > /etc/systemd/system/kubelet.service.d/kubelet.conf
         # Replace "systemd" with the cgroup driver of your container runtime. The default value in the kubelet is "cgroupfs".
@@ -36,7 +38,7 @@ internal static class PageCluster
 
         """;
 
-    /// <summary>The page of 1.23 to 1.26.</summary>
+    /// <summary>The guide for Kubernetes 1.23 to 1.26.</summary>
     public const string Flags = """
         cat << EOF > /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf
         [Service]
@@ -79,19 +81,19 @@ internal static class PageCluster
         rm -r /tmp/made
         """;
 
-    /// <summary>Builds it and waits until every member is healthy.</summary>
+    /// <summary>Builds the cluster, and waits until every member is healthy.</summary>
     /// <param name="hosts">The members' hosts.</param>
-    /// <param name="kubelet">The page's first step on each host.</param>
-    /// <param name="golden">The folder of what kubeadm made of the page's configuration for the first host.</param>
-    /// <param name="image">The tag that the golden manifest has, and one that the lab has.</param>
-    /// <param name="keys">A folder that keeps a copy of every key, to be searched for.</param>
+    /// <param name="kubelet">The guide's first step, which runs on each host.</param>
+    /// <param name="golden">The folder with kubeadm's output for the first host.</param>
+    /// <param name="image">The tag in the golden manifest, and a tag that the lab has.</param>
+    /// <param name="keys">Receives a copy of every key, so that a test can search for leaks.</param>
     public static void Build(IReadOnlyList<LabHost> hosts, string kubelet, string golden, (string Golden, string Lab) image, string keys)
     {
         string archive = hosts[0].Root($"HOSTS='{string.Join(' ', hosts.Select(h => $"{h.Name}={h.Address}"))}'\n{Certificates}");
         Directory.CreateDirectory(keys);
         LocalProgram.Run("sh", ["-c", "base64 -d | tar xz -C \"$0\"", keys], archive, TimeSpan.FromSeconds(10)).RequireSuccess();
 
-        // The page forgets the folder.
+        // The guide does not create this folder.
         Parallel.ForEach(hosts, host => host.Root($$"""
             mkdir -p /etc/systemd/system/kubelet.service.d
             {{kubelet}}
@@ -123,7 +125,7 @@ internal static class PageCluster
         }
     }
 
-    // The first host's file as kubeadm would have made another one's: initial-cluster names all of them in every file.
+    // Adapts the first host's file to another host. The initial-cluster line is the same on all hosts.
     private static string Of(LabHost host, string golden, string file)
         => string.Join('\n', File.ReadAllLines(Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden", golden, file))
             .Select(line => line.Contains("infra1=", StringComparison.Ordinal) ? line

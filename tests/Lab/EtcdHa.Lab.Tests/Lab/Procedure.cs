@@ -1,6 +1,6 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>The documented procedure, typed step by step, and what each step wrote.</summary>
+/// <summary>Runs the steps of the kubeadm guide one by one, and holds the results of each step.</summary>
 internal sealed record Procedure
 {
     /// <summary>The parameters of New-EtcdTopology that make the cluster most tests share.</summary>
@@ -37,13 +37,10 @@ internal sealed record Procedure
 
     public required IReadOnlyList<EtcdEndpointHealth> Health { get; init; }
 
-    /// <summary>The topology that travelled to the end, with the token the staging folder keeps.</summary>
+    /// <summary>The topology of the last step, which has the staged token.</summary>
     public EtcdTopology Topology => Pods[0].Topology;
 
-    /// <summary>Runs it; any error ends it.</summary>
-    /// <param name="hosts">The members' hosts.</param>
-    /// <param name="staging">The staging folder.</param>
-    /// <param name="topology">Parameters of New-EtcdTopology.</param>
+    /// <summary>Runs the steps, and stops at the first error. <paramref name="topology"/> holds parameters of New-EtcdTopology.</summary>
     public static Procedure Run(IReadOnlyList<LabHost> hosts, string staging, string topology = DocumentedTopology)
     {
         using var session = new LabSession();

@@ -1,6 +1,6 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Keeps what every process of a host shows of itself, arguments and environment, again and again until it is disposed.</summary>
+/// <summary>Records the arguments and environment of every process on a host, until it is disposed.</summary>
 internal sealed class ProcessWatch(LabHost host) : IDisposable
 {
     private readonly IDisposable _watch = host.Plant("""
@@ -13,7 +13,6 @@ internal sealed class ProcessWatch(LabHost host) : IDisposable
             done | tr "\000" " " | awk "!seen[\$0]++ { print; fflush() }" > /run/lab-processes'
         """, "systemctl stop lab-watch || :; rm -f /run/lab-processes");
 
-    /// <summary>What was seen until now.</summary>
     public string Seen() => host.Root("cat /run/lab-processes");
 
     public void Dispose() => _watch.Dispose();

@@ -3,14 +3,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>A staged certificate anew with other dates: by the right CA, for the same key and names.</summary>
+/// <summary>Reissues a staged certificate with other dates, and with the same CA, key and names.</summary>
 internal static class Reissued
 {
-    /// <param name="staging">The staging folder with the CA and its key.</param>
-    /// <param name="leaf">The certificate and its key, without extension.</param>
-    /// <param name="notBefore">Its new begin.</param>
-    /// <param name="notAfter">Its new end.</param>
-    /// <returns>The certificate, PEM.</returns>
+    /// <summary>
+    /// Returns the certificate as PEM. <paramref name="leaf"/> is the path of the certificate and its key, without extension.
+    /// </summary>
     public static string By(string staging, string leaf, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
         string authority = Path.Combine(staging, "pki/etcd/ca");

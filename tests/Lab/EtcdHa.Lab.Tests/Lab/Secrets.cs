@@ -3,22 +3,23 @@ using System.Text;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>What must be nowhere, in the forms it would be found in.</summary>
+/// <summary>The forms in which a leaked secret could appear.</summary>
 internal static class Secrets
 {
-    /// <summary>A password: itself, and as it looks where input is encoded.</summary>
+    /// <summary>The password in plain text and in Base64.</summary>
     public static IEnumerable<string> OfPassword(string password)
         => [password, Convert.ToBase64String(Encoding.UTF8.GetBytes(password + "\n"))[..12]];
 
-    /// <summary>The private keys (ECDSA) of a folder: their number, their structure, the lines of their files, and the files as they travel.</summary>
+    /// <summary>
+    /// The ECDSA private keys in a folder: the private number, the DER encoding, the PEM lines, and the Base64 form of an upload.
+    /// </summary>
     public static IReadOnlyList<string> OfKeys(string folder)
         => [.. Directory.EnumerateFiles(folder, "*.key", SearchOption.AllDirectories).SelectMany(OfKey), "PRIVATE KEY-----"];
 
-    /// <summary>The lines of a key file that are its own.</summary>
+    /// <summary>The Base64 lines of a key file.</summary>
     public static IEnumerable<string> OfFile(string file)
         => File.ReadAllLines(file).Where(line => line.Length > 30 && !line.StartsWith("-----", StringComparison.Ordinal));
 
-    /// <summary>Whether a text has none of them.</summary>
     public static void RequireAbsent(string where, string text, IEnumerable<string> secrets)
         => Assert.All(secrets, secret => Assert.False(text.Contains(secret, StringComparison.OrdinalIgnoreCase), $"{where} holds a secret that begins with {secret[..4]}"));
 

@@ -22,7 +22,7 @@ internal sealed class StagedTopologyFile : IDisposable
 
     public void Dispose() => Write(_original);
 
-    // The module takes a difference from the hidden copy for an edit.
+    // Update the hidden copy too, or the module would report a manual edit.
     private void Write(string text)
     {
         File.WriteAllText(_path, text);

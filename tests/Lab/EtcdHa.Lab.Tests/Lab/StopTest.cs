@@ -7,7 +7,7 @@ public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
 {
     internal LabHost Host => Hosts[1];
 
-    // Where the stop could not reach the host, its lock would keep the next test out until it expires.
+    // If the stop could not reach the host, its lock would block the next test until it expires.
     protected override void Dispose(bool disposing)
     {
         if (LabEnvironment.IsUp)
@@ -32,7 +32,7 @@ public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(PSInvocationState.Stopped, shell.InvocationStateInfo.State);
     }
 
-    /// <summary><c>$other</c>: the cluster with infra1 by another target.</summary>
+    /// <summary>Sets <c>$other</c> to the cluster's topology, with another SSH target for infra1.</summary>
     private protected void Use(EtcdSshTarget target)
     {
         EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { SshTarget = target with { ConnectTimeout = TimeSpan.FromMinutes(10) } } : m)];

@@ -3,16 +3,16 @@ using System.Globalization;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>What a <see cref="ClusterWatch"/> saw.</summary>
+/// <summary>What a <see cref="ClusterWatch"/> observed.</summary>
 /// <param name="MinHealthy">The fewest endpoints that answered at the same time.</param>
-/// <param name="MinProcesses">The fewest etcd processes on all hosts together; null where they cannot be seen (the driver uml).</param>
-/// <param name="MostOnOneHost">The most etcd processes on one host at the same time; null as above.</param>
-/// <param name="Writes">Keys written.</param>
-/// <param name="FailedWrites">Writes that no endpoint took.</param>
+/// <param name="MinProcesses">The fewest etcd processes on all hosts together; null with the uml driver, which hides them.</param>
+/// <param name="MostOnOneHost">The most etcd processes on one host at the same time; null with the uml driver.</param>
+/// <param name="Writes">Successful writes.</param>
+/// <param name="FailedWrites">Writes that no endpoint accepted.</param>
 /// <param name="WorstGap">The longest time without a successful write.</param>
-/// <param name="WorstWrite">The longest that one write took, every try of it together.</param>
-/// <param name="CalmWrite">The same before anything was done to the cluster; null: nobody looked.</param>
-/// <param name="Timeline">A line for each change, for the message of a test that fails.</param>
+/// <param name="WorstWrite">The slowest write, including its retries.</param>
+/// <param name="CalmWrite">The slowest write of the baseline; null if no baseline was measured.</param>
+/// <param name="Timeline">A line for each change, for the message of a failed test.</param>
 internal sealed record WatchReport(
     int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap, TimeSpan WorstWrite, TimeSpan? CalmWrite,
     IReadOnlyList<string> Timeline)
@@ -24,12 +24,12 @@ internal sealed record WatchReport(
         $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; {Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; the longest took {WorstWrite.TotalSeconds:f3} s{Calm}\n{string.Join('\n', Timeline)}");
 }
 
-/// <summary>Keeps the worst that was seen, and when what changed.</summary>
+/// <summary>Keeps the worst values that a watch observed, and a timeline of changes.</summary>
 internal sealed class WatchLog(IReadOnlyList<string> hosts)
 {
     private const int MaximumLines = 500;
 
-    // What nobody who uses a cluster should wait longer for.
+    // A slower write is added to the timeline.
     private static readonly TimeSpan LongWrite = TimeSpan.FromSeconds(0.25);
 
     private readonly Lock _lock = new();
@@ -49,8 +49,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
 
     private int Healthy => _errors.Values.Count(error => error is null);
 
-    /// <summary>Forgets what was before; what is counts.</summary>
-    /// <param name="wasCalm">True: how long writes took is kept for comparison.</param>
+    /// <summary>Resets the statistics. With <paramref name="wasCalm"/>, the slowest write so far is kept as the baseline.</summary>
     public void Begin(bool wasCalm = false)
     {
         lock (_lock)
@@ -70,7 +69,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         }
     }
 
-    /// <summary>Whether an endpoint answered when it was last asked.</summary>
+    /// <summary>Whether an endpoint answered its last read.</summary>
     public bool IsHealthy(string host)
     {
         lock (_lock)
@@ -79,9 +78,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         }
     }
 
-    /// <summary>An endpoint was asked.</summary>
-    /// <param name="host">Its host.</param>
-    /// <param name="error">Why it is not healthy; null when it is.</param>
+    /// <summary>Records the result of a read. The error is null if the endpoint is healthy.</summary>
     public void Answered(string host, string? error)
     {
         lock (_lock)
@@ -96,7 +93,6 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         }
     }
 
-    /// <summary>The hosts' processes were counted.</summary>
     public void Counted(IReadOnlyDictionary<string, int> processes)
     {
         lock (_lock)
@@ -111,9 +107,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         }
     }
 
-    /// <summary>A key was written.</summary>
-    /// <param name="took">How long it took.</param>
-    /// <param name="errors">Why others did not take it before.</param>
+    /// <summary>Records a successful write, with the errors of the attempts before it.</summary>
     public void Written(TimeSpan took, IReadOnlyList<string> errors)
     {
         lock (_lock)
@@ -131,7 +125,6 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         }
     }
 
-    /// <summary>Nobody took a key.</summary>
     public void WriteFailed(string errors)
     {
         lock (_lock)

@@ -8,7 +8,7 @@ using System.Text;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>One HTTP/2 connection to one member, kept as long as it lasts. gRPC is spoken by hand: the module's own client is under test.</summary>
+/// <summary>A reused HTTP/2 connection to one member. It implements gRPC by hand, because the module's own client is under test.</summary>
 internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities) : IDisposable
 {
     private const string Key = "/etcdha-lab/watch";
@@ -24,8 +24,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
 
     public LabHost Host => host;
 
-    /// <summary>A linearizable read; an election is waited for.</summary>
-    /// <returns>Why there was no answer; null when there was one.</returns>
+    /// <summary>A linearizable read that waits out an election. Returns the error, or null on success.</summary>
     public async Task<string?> ReadAsync(TimeSpan patience, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -39,8 +38,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
         return error;
     }
 
-    /// <summary>Writes the key.</summary>
-    /// <returns>Why it could not; null when it did.</returns>
+    /// <summary>Returns the error, or null on success.</summary>
     public async Task<string?> WriteAsync(int value, TimeSpan deadline, CancellationToken cancellation)
         => await CallAsync("Put", [.. Field(1, Key), .. Field(2, value.ToString(CultureInfo.InvariantCulture))], deadline, cancellation).ConfigureAwait(false);
 
@@ -65,8 +63,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
         return (null, (ulong)fields[1], fields[3]);
     }
 
-    /// <summary>Deletes the key.</summary>
-    /// <returns>Why it could not; null when it did.</returns>
+    /// <summary>Returns the error, or null on success.</summary>
     public async Task<string?> DeleteAsync(TimeSpan deadline, CancellationToken cancellation)
         => await CallAsync("DeleteRange", Field(1, Key), deadline, cancellation).ConfigureAwait(false);
 
@@ -100,7 +97,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException or CryptographicException or IOException
             or ArgumentException)
         {
-            // The next call connects anew: what hangs in this connection would hang on after the fault is over.
+            // The next call reconnects, because this connection could stay stuck after the fault has ended.
             _client?.Dispose();
             _client = null;
             return error is OperationCanceledException ? "no answer in time" : error.GetBaseException().Message;
@@ -115,7 +112,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
         return frame;
     }
 
-    // An error without an answer comes in the headers, everything else behind the answer.
+    // gRPC sends the status in the headers if there is no response message, and otherwise in the trailers.
     private static string? Status(HttpResponseMessage response)
     {
         string? Value(string name) => (response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values) || response.Headers.TryGetValues(name, out values))
@@ -123,7 +120,7 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
         return Value("grpc-status") == "0" ? null : Value("grpc-message") ?? $"HTTP status {(int)response.StatusCode}";
     }
 
-    // Whom it speaks to is not asked: the cluster's CA may be changed under it.
+    // The server certificate is not verified, because a test may rotate the cluster's CA.
     private static HttpClient Connect(X509Certificate2 identity) => new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -140,8 +137,8 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
 }
 
 /// <summary>
-/// The client certificates of a staging folder. A renewal changes them there and on the hosts at different times, so every new connection takes the next of those
-/// seen until now.
+/// The client certificates of a staging folder. A renewal changes the staging folder and the hosts at different times, so new connections
+/// take turns with all certificates seen so far.
 /// </summary>
 internal sealed class ClientIdentities(string staging)
 {

@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The data of a cluster that runs is looked after while it is written to.</summary>
+/// <summary>Database maintenance of a running cluster under continuous writes.</summary>
 public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);

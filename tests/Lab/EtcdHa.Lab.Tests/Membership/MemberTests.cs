@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Members as they are shown, stopped for a while, and taken out where no topology has them.</summary>
+/// <summary>Lists, stops and starts members, and removes a member that is not in the topology.</summary>
 public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
@@ -46,7 +46,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal((EtcdMemberState.Stopped, EtcdContainerState.Absent), (stopped.State, stopped.Container));
         Assert.Equal("QuorumAtRisk", Refusal($"Stop-EtcdMember -Member {others[0].Name} -HealthTimeout 2"));
 
-        // It is told, and nothing starts it unasked.
+        // The stopped member is reported, and only Start-EtcdMember starts it.
         EtcdDifference difference = Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
         Assert.Equal(EtcdDifferenceKind.Process, difference.Kind);
         Assert.Contains("Stop-EtcdMember", difference.Actual, StringComparison.Ordinal);

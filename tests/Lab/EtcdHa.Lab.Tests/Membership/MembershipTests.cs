@@ -76,7 +76,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Equal(["infra0", "infra2", "infra3"], topology.Members.Select(m => m.Name));
         Assert.Equal(3, Etcdctl.Json(hosts[0], topology, $"https://{hosts[0].Address}:2379", "endpoint health --cluster").Count);
 
-        // Nothing is left to do, and nobody would restart.
+        // Nothing is left to do, so an install restarts no member.
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors().As<EtcdOperation>().Single();
         Assert.DoesNotContain(run.Phases, phase => phase.Id == "update-members");
@@ -106,7 +106,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.NotEqual(old, replaced.MemberId);
         Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
 
-        // Behind our back, once etcd allows it: its etcd ends, and the kubelet restarts it for ever.
+        // Remove the member with etcdctl, as soon as etcd allows it. Its etcd exits, and the kubelet keeps restarting it.
         await Task.Delay(TimeSpan.FromSeconds(6), TestContext.Current.CancellationToken);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + replaced.MemberId);
         Assert.Equal(EtcdMemberState.Removed, State(session, "infra2"));
@@ -169,11 +169,11 @@ public sealed class MembershipTests(OwnClusters clusters)
             EtcdMembershipChange replaced = Change(session, elsewhere);
             Assert.Equal((hosts[3].Address, 3, 3), (replaced.Member.Address, replaced.Voters, replaced.Serving));
 
-            // As after a run that was interrupted before the topology followed.
+            // As after a run that was interrupted before it updated the topology.
             session.Set("topology", old);
             Assert.Equal(replaced.MemberId, Change(session, elsewhere).MemberId);
 
-            // An old host that can be reached is cleared, and the member's own SSH target does not lead there any more.
+            // A reachable old host is cleared, and the member's SSH target no longer points to it.
             hosts[3].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done");
             Assert.Equal(3, Change(session, $"Repair-EtcdMember -Member infra2 -Address {hosts[4].Address}").Serving);
             hosts[3].Root("test ! -e /var/lib/etcd/member && test ! -e /etc/kubernetes/pki/etcd/peer.key");
@@ -229,7 +229,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
     }
 
-    // All three of the topology serve, and none of them can be missed.
+    // All three members of the topology are healthy, and the quorum needs each of them.
     [LabFact]
     public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
     {
@@ -358,7 +358,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     private static string Refusal(LabSession session, string command)
         => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
-    // The result's topology is gone on with.
+    // Runs the command, and continues with the topology of its result.
     private static EtcdMembershipChange Change(LabSession session, string command)
     {
         ScriptResult result = session.Run($"$change = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $change.Topology; $change", Patience);

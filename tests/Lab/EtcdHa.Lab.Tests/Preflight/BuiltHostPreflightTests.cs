@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Test-EtcdHost on a cluster that runs: all of it is right, and stays untouched.</summary>
+/// <summary>Test-EtcdHost on the hosts of a running cluster.</summary>
 public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluster)
 {
     private LabHost Host => Hosts[1];
@@ -56,7 +56,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         Assert.Contains(wrong, r => r.Severity == EtcdCheckSeverity.Error && r.Finding == "differs from the CA in the staging folder: etcd/ca.crt");
     }
 
-    // What running etcd writes is none of the paths; a probe that came and went leaves a directory's time behind.
+    // A probe file that is created and deleted changes the time of its directory. etcd itself writes to none of these paths.
     private static string[] WithoutDirectoryTimes(IEnumerable<string> fingerprints)
         => [.. fingerprints.SelectMany(f => f.Split('\n')).Select(l => l.Split(' ')).Select(f => f is [_, "d", ..] ? string.Join(' ', f[..4]) : string.Join(' ', f))];
 

@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Test-EtcdHost before the procedure: each fault is made for real, found on the host that has it, and on no other.</summary>
+/// <summary>Test-EtcdHost before an installation. Each real fault must be reported for the host that has it, and for no other.</summary>
 [Collection<OwnCluster>]
 public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
 {
@@ -188,7 +188,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     private EtcdHostCheck[] Check(string parameters = "-SkipDiskLatency")
         => [.. _session.Run($"$topology | Test-EtcdHost -Detailed -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdHostCheck>()];
 
-    // What is made on one host is an error there, and nowhere else.
+    // The fault must be the only error, and must be reported for its own host.
     private EtcdHostCheck OnlyError(EtcdHostCheckKind check)
     {
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);

@@ -5,7 +5,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Clusters that lost their quorum, and what brings them back.</summary>
+/// <summary>Restores clusters that have lost their quorum.</summary>
 [Collection<OwnCluster>]
 public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 {
@@ -55,7 +55,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "get etcdha --prefix --keys-only"));
 
-        // A client that goes on where it was learns that all is to be read anew: nothing that it saw comes again with another meaning.
+        // A client that resumes its watch learns that it must read everything again. No revision that it has seen is reused.
         Assert.True(Watch(from: seen + 1) >= seen + 1_000_000_000);
         Assert.Contains("/var/lib/etcd.", _hosts[0].Root("ls -d /var/lib/etcd.*/member"), StringComparison.Ordinal);
     }
@@ -205,7 +205,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         => Lab.Etcdctl.Json(_hosts[0], topology, $"https://{_hosts[0].Address}:2379", "endpoint status")[0]
             .GetProperty("Status").GetProperty("header").GetProperty("revision").GetInt64();
 
-    // What etcd's own client sees next from a revision on: that of an event, or up to where the members have compacted.
+    // The revision of the first event that etcdctl watch sees from a revision on, or the compact revision if that is later.
     private long Watch(long from)
     {
         string pki = Path.Combine(_session.Get<string>("staging").Single(), "infra0/pki/etcd");
@@ -250,7 +250,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.All(_hosts, host => Assert.Equal("member", host.Root("ls -A /var/lib/etcd")));
     }
 
-    // The hosts are as set up anew.
+    // Leaves the hosts without a manifest, data or certificates, as after a reinstallation.
     private static void Wipe(params LabHost[] hosts) => Parallel.ForEach(hosts, host =>
     {
         End(host);

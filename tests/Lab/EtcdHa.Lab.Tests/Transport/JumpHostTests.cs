@@ -3,7 +3,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Members that the workstation reaches through the first member's host only.</summary>
+/// <summary>Members that the workstation can reach only through the first member's host.</summary>
 public sealed class JumpHostTests : LabTest
 {
     private readonly IDisposable _closed;
@@ -31,7 +31,7 @@ public sealed class JumpHostTests : LabTest
 
         Assert.Equal([true], result.As<bool>());
 
-        // The second look is a login of its own.
+        // Counting the logins is itself a login.
         Assert.Equal(1, Logins() - before - 1);
     }
 

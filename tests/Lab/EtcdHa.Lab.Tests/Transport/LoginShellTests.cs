@@ -22,7 +22,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Fault32_A_login_shell_that_is_no_POSIX_shell_does_no_harm()
     {
-        // Outside of single quotes, where csh, fish and sh agree, it takes plain words only.
+        // Outside single quotes, this shell accepts only plain words, which csh, fish and sh all read alike.
         using (Host.Plant("""
             cat > /usr/local/bin/oddsh <<'END'
             #!/bin/bash

@@ -3,7 +3,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>The whole procedure as one pipeline, its connections counted by the hosts' sshd.</summary>
+/// <summary>Runs the guide's steps as one pipeline, and counts the logins in the hosts' sshd logs.</summary>
 public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
@@ -19,7 +19,7 @@ public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluste
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
 
-        // Counting logs in, too.
+        // Counting the logins is itself a login.
         Assert.All(Hosts.Zip(before), host => Assert.Equal(2, Logins(host.First) - host.Second));
         Assert.All(Hosts, host => Assert.Equal("1", host.Root("for i in 1 2 3 4 5; do n=$(ss -Htn state established '( sport = :22 )' | wc -l); [ \"$n\" = 1 ] && break; sleep 1; done; echo \"$n\"")));
     }

@@ -2,12 +2,12 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Real sudo that asks for a password: operator's, on infra1.</summary>
+/// <summary>Real sudo with a password, as the user operator on infra1.</summary>
 public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Look = "$other | Test-EtcdMemberFiles -StagingPath $staging";
 
-    // Works as the lab's sudoers does, whatever a test appends.
+    // sudo reads this file after the lab's own, so its rules take precedence.
     private const string Sudoers = "/etc/sudoers.d/zz-lab-test";
 
     private LabHost Host => Hosts[1];
@@ -92,7 +92,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("Defaults:operator badpass_message=\"no\", passwd_tries=9")]
     public void Fault06_a_wrong_password_counts_once_against_the_account(string sudoers)
     {
-        // pam_faillock locks an account after some failures; it counts a prompt that gets no answer as another one.
+        // pam_faillock locks an account after several failures, and counts an unanswered prompt as a failure.
         using IDisposable locks = Host.Plant("""
             cp /etc/pam.d/sudo /run/lab-pam-sudo
             cat > /etc/pam.d/sudo <<'END'

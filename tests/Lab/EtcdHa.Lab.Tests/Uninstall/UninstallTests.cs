@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Members taken off their hosts, and new ones started where data of older ones lies.</summary>
+/// <summary>Uninstalls members, and installs new ones on hosts that have old data.</summary>
 [Collection<OwnCluster>]
 public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 {
@@ -49,7 +49,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         IReadOnlyList<LabHost> hosts = Build(out string staging);
         Removals("Uninstall-EtcdCluster");
 
-        // The old data back in its place on one host; the new cluster has the same addresses and another token.
+        // Put the old data back on one host. The new cluster has the same addresses and another token.
         hosts[1].Root("mv /var/lib/etcd.*/member /var/lib/etcd/member");
         _session.Set("staging", staging + "-new");
         _session.Set("topology", _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, IsTokenGenerated = true });
@@ -66,7 +66,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             StringComparison.Ordinal);
         Assert.Empty(hosts[1].Root("ls /etc/kubernetes/manifests"));
 
-        // All at once the same: refused, then done, its own check of the hosts included.
+        // Install-EtcdCluster, with its preflight, also refuses the data until it may move it aside.
         Assert.StartsWith(
             "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         EtcdOperation run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdOperation>());
@@ -93,7 +93,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.StartsWith("ClusterUnhealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2: .* \(.*: .*database", error.ToString());
 
-        // As the help says: the data back, and it is whole again.
+        // As the help says, moving the data back makes the member healthy again.
         hosts[2].Root("""
             mv /etc/kubernetes/manifests/etcd.yaml /root/
             for i in $(seq 100); do [ -n "$(podman ps -aq)" ] || break; sleep 0.1; done

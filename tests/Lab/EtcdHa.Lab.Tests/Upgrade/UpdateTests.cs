@@ -3,13 +3,13 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>A running cluster gets another version of etcd under a continuous writer.</summary>
+/// <summary>Upgrades and rolls back a running cluster under continuous writes.</summary>
 [Collection<OwnCluster>]
 public sealed class UpdateTests(OwnClusters clusters)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
-    // Kubernetes 1.30 is the newest whose manifest does for etcd 3.4.
+    // Kubernetes 1.30 is the newest version whose manifest works with etcd 3.4.
     [LabFact]
     public async Task Fault63_A_new_minor_with_the_last_member_held_can_go_back_and_no_write_fails()
     {
@@ -102,7 +102,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // etcd 3.5 ends at a logger that 3.4 has.
+    // etcd 3.5 exits if it is given the capnslog logger of 3.4.
     [LabFact]
     public async Task Fault62_A_member_whose_new_etcd_does_not_start_pauses_the_update_and_it_goes_on_or_back()
     {
@@ -139,7 +139,8 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2 }, observer.Seen().ToString());
     }
 
-    // Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
+    // Debian has no etcd 3.6, and no 3.5 release that can be upgraded to it. The 3.5.30 image is tagged as both, so the upgrade stops
+    // before 3.6.
     [LabTheory]
     [InlineData(false)]
     [InlineData(true)]
@@ -195,7 +196,7 @@ public sealed class UpdateTests(OwnClusters clusters)
     private static string Refusal(LabSession session, string command)
         => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
-    // The last run's topology is gone on with.
+    // Runs the command, and continues with the topology of its result.
     private static IReadOnlyList<EtcdOperation> Update(LabSession session, string command)
     {
         ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", Patience);

@@ -2,7 +2,7 @@ using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>Writes the section of the HTML cluster report that explains which information the report contains and omits.</summary>
+/// <summary>The section of the HTML report that says what the report omits.</summary>
 internal static class AboutSection
 {
     public static Markup Write() => Section(

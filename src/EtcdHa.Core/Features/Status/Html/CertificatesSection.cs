@@ -36,7 +36,7 @@ internal static class CertificatesSection
         where document is not null
         select (host.Member.Name, name, document);
 
-    /// <summary>Returns the number of full days until a certificate expires; negative if it has expired.</summary>
+    /// <summary>Full days only; negative if the certificate has expired.</summary>
     public static int DaysLeft(DateTimeOffset notAfter, DateTimeOffset now) => (int)Math.Floor((notAfter - now).TotalDays);
 
     public static Tone ToneOf(int daysLeft)

@@ -4,7 +4,6 @@ namespace EtcdHa.Core.Features.Status.Html;
 
 internal static class Elements
 {
-    /// <summary>The dash that the HTML report shows in place of an unknown value.</summary>
     public static Markup Unknown { get; } = new("<span class=\"unknown\">–</span>");
 
     public static Markup Section(string id, string heading, params Markup[] content)
@@ -12,13 +11,13 @@ internal static class Elements
 
     public static Markup Note(string text) => Of($"<p class=\"note\">{text}</p>\n");
 
-    /// <summary>Returns an HTML table whose header row is repeated on every printed page.</summary>
+    /// <summary>The header row is repeated on every printed page.</summary>
     public static Markup Table(string kind, IEnumerable<string> heads, params Markup[] bodies) => Of(
         $"<table class=\"{kind}\">\n<thead>{HeadRow(heads)}</thead>\n{Join(bodies)}</table>\n");
 
     /// <summary>
-    /// Returns an HTML table whose title row and header row are repeated on every printed page. The column widths are set with a colgroup
-    /// element, because the first row is the title and has only one cell.
+    /// The title row and the header row are repeated on every printed page. A colgroup sets the column widths, because the first row has
+    /// only one cell.
     /// </summary>
     public static Markup NamedTable(string kind, string name, IReadOnlyCollection<string> heads, Markup body) => Of($"""
         <table class="{kind}">
@@ -33,35 +32,29 @@ internal static class Elements
 
     public static Markup Body(IEnumerable<Markup> rows) => Of($"<tbody>\n{Join(rows)}</tbody>\n");
 
-    /// <summary>A group of table rows with a heading.</summary>
     public static Markup Group(int columns, Markup heading, IEnumerable<Markup> rows) => Of(
         $"<tbody>\n<tr class=\"group\"><th scope=\"rowgroup\" colspan=\"{columns}\">{heading}</th></tr>\n{Join(rows)}</tbody>\n");
 
-    /// <summary>Returns an HTML table row whose first cell is a header cell.</summary>
     public static Markup Row(Markup name, params Markup[] cells) => Of(
         $"<tr><th scope=\"row\">{name}</th>{Join(cells.Select(c => Of($"<td>{c}</td>")))}</tr>\n");
 
     public static Markup Pairs(params (string Name, Markup Value)[] pairs) => Of(
         $"<table class=\"pairs\">\n<tbody>\n{Join(pairs.Select(p => Row(Text(p.Name), p.Value)))}</tbody>\n</table>\n");
 
-    /// <summary>Returns the HTML for plain text, or a dash if the text is empty.</summary>
     public static Markup Text(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"{text}");
 
     /// <summary>Monospaced text for a path, an ID or a URL.</summary>
     public static Markup Code(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"<code>{text}</code>");
 
-    /// <summary>Returns the HTML for a hash value, with an optional line break in the middle.</summary>
+    /// <summary>The line may break in the middle of the hash.</summary>
     public static Markup Hash(string? hash) => string.IsNullOrEmpty(hash) ? Unknown
         : Of($"<code class=\"hash\">{hash[..(hash.Length / 2)]}<wbr/>{hash[(hash.Length / 2)..]}</code>");
 
-    /// <summary>Joins lines with line breaks, and omits empty lines.</summary>
     public static Markup Lines(params Markup[] lines) => Join(new Markup("<br/>"), lines.Where(l => l.Html.Length > 0));
 
     public static Markup Small(string? text) => string.IsNullOrEmpty(text) ? Empty : Of($"<small>{text}</small>");
 
-    /// <summary>
-    /// Returns the HTML for a colored status label. The label also has a symbol and a word, so it is readable without color.
-    /// </summary>
+    /// <summary>A colored label that also has a symbol and a word, so that it is readable without color.</summary>
     public static Markup State(Tone tone, string word) => Of($"<span class=\"state {Class(tone)}\">{Sign(tone)} {word}</span>");
 
     public static string Class(Tone tone) => tone switch

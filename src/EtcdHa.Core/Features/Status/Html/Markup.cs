@@ -10,8 +10,7 @@ internal readonly record struct Markup(string Html)
 {
     public static Markup Empty { get; } = new("");
 
-    /// <summary>Creates an HTML fragment from an interpolated string, and HTML-encodes the interpolated values.</summary>
-    /// <param name="template">HTML with interpolated values. Format specifiers are not supported.</param>
+    /// <summary>Encodes the interpolated values. Format specifiers are not supported.</summary>
     public static Markup Of(FormattableString template)
         => new(string.Format(CultureInfo.InvariantCulture, template.Format, [.. template.GetArguments().Select(Piece)]));
 
@@ -24,8 +23,7 @@ internal readonly record struct Markup(string Html)
     private static string Piece(object? value)
         => value is Markup piece ? piece.Html : Encode(Convert.ToString(value, CultureInfo.InvariantCulture));
 
-    // Encodes text for HTML. Control characters and Unicode bidirectional overrides are written as visible escape sequences, because they
-    // could hide or disguise text.
+    // Control characters and bidirectional overrides become visible escape sequences, because they could hide or disguise text.
     private static string Encode(string? text)
     {
         if (string.IsNullOrEmpty(text))

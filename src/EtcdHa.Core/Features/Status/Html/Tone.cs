@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>The style (color and symbol) of a status value, such as a member's health, in the HTML report.</summary>
+/// <summary>The color and symbol of a value in the HTML report.</summary>
 internal enum Tone
 {
     Plain,

@@ -10,10 +10,10 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// <param name="HomeDirectory">The value of <c>~</c> and <c>%d</c>.</param>
 internal sealed record SshConfigQuery(string Host, string? UserName, string LocalUser, string HomeDirectory)
 {
-    /// <summary>The workstation's host name. It is used to expand the ssh_config tokens <c>%l</c>, <c>%L</c> and <c>%C</c>.</summary>
+    /// <summary>For the tokens <c>%l</c>, <c>%L</c> and <c>%C</c>.</summary>
     public string LocalHost { get; init; } = "";
 
-    /// <summary>The ID of the current user on the workstation. It replaces the ssh_config token <c>%i</c>.</summary>
+    /// <summary>For the token <c>%i</c>.</summary>
     public string LocalUserId { get; init; } = "";
 
     /// <summary>Looks up an environment variable for <c>${NAME}</c> in a path. Returns null if the variable is not set.</summary>
@@ -31,33 +31,26 @@ internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Pa
 }
 
 /// <summary>
-/// The ssh_config settings of one host. If a keyword appears more than once, only its first value is used. IdentityFile and CertificateFile
-/// are exceptions: all their values are used.
+/// The ssh_config settings of one host. A keyword's first value wins, except for IdentityFile and CertificateFile, which accumulate.
 /// </summary>
 internal sealed class SshConfig(SshConfigQuery query)
 {
     private readonly Dictionary<string, List<SshConfigValue>> _values = [];
 
-    /// <summary>Verbose messages about ssh_config lines that were skipped because EtcdHa does not use their keyword.</summary>
+    /// <summary>Verbose messages about the lines whose keyword EtcdHa does not use.</summary>
     public List<string> Notices { get; } = [];
 
-    /// <summary>
-    /// The host name to connect to, in lower case. This is the value of the ssh_config keyword <c>HostName</c>, with <c>%h</c> expanded.
-    /// Without that keyword, this is the host name that the user gave.
-    /// </summary>
+    /// <summary>The keyword <c>HostName</c> with <c>%h</c> expanded, or else the name that the user gave; in lower case.</summary>
     public string HostName => (First("HostName") is { } value ? ExpandHostName(value) : query.Host).ToLowerInvariant();
 
-    /// <summary>Returns the first value that ssh_config gives a keyword for this host; null if the keyword is not set.</summary>
+    /// <summary>Null if the keyword is not set.</summary>
     /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
     public SshConfigValue? First(string keyword) => All(keyword) is [var first, ..] ? first : null;
 
     /// <summary>Returns all values of a keyword that accumulates, such as IdentityFile.</summary>
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
-    /// <summary>
-    /// Checks whether an ssh_config keyword can still be set. For most keywords, OpenSSH uses only the first value and ignores later lines.
-    /// For those keywords, this method returns false once a value is set.
-    /// </summary>
+    /// <summary>False once a keyword that does not accumulate is set, because OpenSSH uses only its first value.</summary>
     public bool AcceptsValue(SshConfigKeyword keyword) =>
         keyword.Accumulates
         || (keyword.Name is "ProxyJump" or "ProxyCommand" ? First("ProxyJump") is null && First("ProxyCommand") is null
@@ -100,8 +93,7 @@ internal sealed class SshConfig(SshConfigQuery query)
     public string ExpandTokens(string text, SshConfigValue value, string userName, int port) =>
         ExpandTokens(text, value, token => HostToken(token, userName, port));
 
-    /// <summary>Creates the error for an invalid value in ssh_config.</summary>
-    /// <param name="reason">Why the value is invalid, as a sentence fragment for the error message.</param>
+    /// <param name="reason">A sentence fragment for the error message.</param>
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
         new(EtcdError.SshConfigInvalid, value.Location, reason) { Subject = value.Location };
 
@@ -134,8 +126,7 @@ internal sealed class SshConfig(SshConfigQuery query)
         return filled.ToString();
     }
 
-    // Returns the value of the ssh_config token %j: the name of the last jump host in ProxyJump, or an empty string if there is no jump
-    // host.
+    // The token %j: the last jump host in ProxyJump, or empty.
     private string JumpHost()
         => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.HostName : "";
 

@@ -18,11 +18,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     public string? UserName => config.First("User")?.Text;
     public int? Port => config.First("Port") is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>
-    /// The host key policy that corresponds to StrictHostKeyChecking in ssh_config. The value <c>accept-new</c> maps to AcceptNew. The
-    /// values <c>yes</c>, <c>ask</c> and <c>no</c> map to Strict, because EtcdHa never prompts for a host key and never skips its
-    /// verification.
-    /// </summary>
+    /// <c>ask</c> and <c>no</c> also map to Strict, because EtcdHa never prompts for a host key and never skips its verification.
     public EtcdHostKeyPolicy? HostKeyPolicy => StrictHostKeyChecking switch
     {
         null => null,
@@ -32,9 +28,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     public string? HostKeyAlias => config.First("HostKeyAlias")?.Text;
 
-    /// <summary>
-    /// The ConnectTimeout setting from ssh_config. Null if the setting is missing, <c>none</c> or 0; the default timeout then applies.
-    /// </summary>
+    /// <summary>Null if the setting is missing, <c>none</c> or 0; the default timeout then applies.</summary>
     public TimeSpan? ConnectTimeout => Time("ConnectTimeout") is { } time && time > TimeSpan.Zero ? time : null;
 
     /// <summary>The interval between keep-alive messages on an idle connection; zero disables them.</summary>
@@ -44,25 +38,18 @@ internal sealed class SshConfigDefaults(SshConfig config)
     public bool? IdentitiesOnly => Flag("IdentitiesOnly");
 
     /// <summary>
-    /// The IdentityAgent setting from ssh_config, which selects the SSH agent. The value is the absolute path of the agent's socket,
-    /// <c>none</c>, <c>SSH_AUTH_SOCK</c>, or an environment variable written as <c>$NAME</c>.
+    /// The absolute path of the agent's socket, <c>none</c>, <c>SSH_AUTH_SOCK</c>, or a variable written as <c>$NAME</c>.
     /// </summary>
     public string? IdentityAgent => config.First("IdentityAgent") is not { } value ? null
         : value.IsNone || value.Text == SshPaths.AgentVariable || value.Text is ['$', not '{', ..] ? value.Text
         : File(value.Text, value);
 
-    /// <summary>
-    /// The private key files from the IdentityFile settings in ssh_config. The list is empty if all of these settings are <c>none</c>, and
-    /// null if ssh_config has no such setting.
-    /// </summary>
+    /// <summary>Empty if every IdentityFile is <c>none</c>; null if there is no IdentityFile.</summary>
     public IEnumerable<string>? IdentityFiles => config.All("IdentityFile") is { Count: > 0 } all ? Files(all) : null;
 
     public IEnumerable<string> CertificateFiles => Files(config.All("CertificateFile"));
 
-    /// <summary>
-    /// The jump hosts from the ProxyJump setting in ssh_config, in connection order. The list is empty if ProxyJump is <c>none</c>, and
-    /// null if ProxyJump is not set.
-    /// </summary>
+    /// <summary>In connection order. Empty if ProxyJump is <c>none</c>; null if it is not set.</summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHosts => config.First("ProxyJump") is not { } value ? null
         : SshConfigJump.Parse(config.ExpandTokens(value.Text, value, _userName, _port))
             ?? throw SshConfig.Invalid(value, $"'{value.Text}' is not a list of {SshConfigJump.Form}");
@@ -74,10 +61,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     private string? StrictHostKeyChecking => config.First("StrictHostKeyChecking")?.Text.ToLowerInvariant();
 
-    /// <summary>Reads the ssh_config settings that apply to one host.</summary>
-    /// <param name="target">The SSH target. It provides the host name to look up and the path of the ssh_config file.</param>
-    /// <param name="areJumpHostsDecided">Whether the jump hosts were already specified outside ssh_config. If so, the ProxyJump and
-    /// ProxyCommand settings in ssh_config are ignored.</param>
+    /// <param name="areJumpHostsDecided">Whether the jump hosts were specified elsewhere, so that ProxyJump and ProxyCommand are
+    /// ignored.</param>
     public static SshConfigDefaults Read(
         SshEnvironment environment, EtcdSshTarget target, string? userName, bool areJumpHostsDecided, Func<string, string> expand)
     {
@@ -106,19 +91,14 @@ internal sealed class SshConfigDefaults(SshConfig config)
             Refuse(found, "ProxyCommand");
         }
 
-        // Report an error if ssh_config sets KnownHostsCommand, which EtcdHa does not support. ssh treats that command's output as
-        // additional known_hosts entries, so ignoring the setting could make EtcdHa trust different host keys than ssh does.
+        // ssh adds this command's output to known_hosts, so ignoring it could make EtcdHa trust different host keys than ssh does.
         Refuse(found, "KnownHostsCommand");
         return new SshConfigDefaults(found);
     }
 
-    /// <summary>
-    /// Sets the user name and port that replace the tokens %r and %p in ssh_config values. Call this method before reading a property that
-    /// returns a file path or a jump host, because those values can contain the tokens.
-    /// </summary>
+    /// <summary>Sets the values of the tokens %r and %p. Call it before reading a path or a jump host, which can contain them.</summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
-    /// <summary>Returns the paths of the host key files that an ssh_config keyword lists.</summary>
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
     /// <returns>The paths; empty if the value is <c>none</c>; null if the keyword is not set.</returns>
     public IEnumerable<string>? HostKeyFiles(string keyword) =>
@@ -137,8 +117,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
-    // Expands a file path from ssh_config, and throws if the result is a relative path. ssh resolves a relative path against the process's
-    // working directory, which can differ from PowerShell's current location.
+    // A relative path is refused: ssh resolves it against the process's working directory, which can differ from PowerShell's location.
     private string File(string text, SshConfigValue value)
     {
         string path = config.ExpandPath(text, value, _userName, _port);

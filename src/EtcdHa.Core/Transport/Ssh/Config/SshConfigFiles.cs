@@ -62,14 +62,13 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
     }
 
-    // Returns a function that matches file names against a wildcard pattern from an ssh_config Include line. Simple patterns, such as the
-    // very common *.conf, are matched without a regex, because building a regex takes longer than opening an SSH connection.
+    // A simple pattern such as *.conf is matched without a regex, because building one takes longer than opening a connection.
     private static Func<string, bool> Matcher(string part) => part.IndexOfAny(['[', '\\']) < 0
         ? name => FileSystemName.MatchesSimpleExpression(part, name, ignoreCase: false)
         : Expression(part).IsMatch;
 
-    // Converts a wildcard pattern from an ssh_config Include line to a regex. As in glob(7), [!...] matches any character that is not
-    // listed, and an unclosed [ is a literal character. The regex does not backtrack, so no pattern can make matching slow.
+    // As in glob(7), [!...] matches any character that is not listed, and an unclosed [ is literal. The regex does not backtrack, so no
+    // pattern can make it slow.
     private static Regex Expression(string part)
     {
         StringBuilder expression = new("^");
@@ -97,7 +96,7 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
         catch (ArgumentException)
         {
-            // The wildcard pattern has an invalid character range, such as [z-a]. Return a regex that matches no file name.
+            // An invalid range, such as [z-a], matches no file name.
             return new Regex("[^\\s\\S]", RegexOptions.NonBacktracking);
         }
     }

@@ -1,16 +1,12 @@
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>
-/// Parses the ProxyJump option of an OpenSSH configuration file, following the function parse_jump in OpenSSH's readconf.c.
-/// </summary>
+/// <summary>Parses ProxyJump as parse_jump in OpenSSH's readconf.c does.</summary>
 internal static class SshConfigJump
 {
     public const string Form = "[user@]host[:port], separated by commas";
     private const string Scheme = "ssh://";
 
-    /// <summary>Parses the value of OpenSSH's ProxyJump option.</summary>
-    /// <returns>The jump hosts in connection order. The list is empty if the value is <c>none</c>, and null if the value is
-    /// invalid.</returns>
+    /// <summary>Returns the jump hosts in connection order; empty for <c>none</c>, and null for an invalid value.</summary>
     public static IReadOnlyList<EtcdSshTarget>? Parse(string text)
     {
         if (text.Equals("none", StringComparison.OrdinalIgnoreCase))
@@ -28,8 +24,7 @@ internal static class SshConfigJump
         string hop = isUri ? text[Scheme.Length..] : text;
         hop = isUri && hop.EndsWith('/') ? hop[..^1] : hop;
 
-        // Accept a ProxyJump entry that ends in a colon with no port after it, such as "host:". As in OpenSSH, an IPv6 address is valid
-        // only in brackets.
+        // A colon without a port, as in "host:", is accepted. As in OpenSSH, an IPv6 address is valid only in brackets.
         hop = hop.EndsWith(':') ? hop[..^1] : hop;
         string host = hop[(hop.LastIndexOf('@') + 1)..];
         if ((isUri && hop.Contains('?', StringComparison.Ordinal)) || (!host.StartsWith('[') && host.Count(c => c == ':') > 1))

@@ -7,26 +7,23 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// <param name="Form">A description of a valid argument, for error messages.</param>
 internal sealed record SshConfigKeyword(string Name, string Form, Func<string, bool> IsValid)
 {
-    // The number of seconds in each time unit that an ssh_config duration can use (see TIME FORMATS in sshd_config(5)).
+    // Seconds per unit (TIME FORMATS in sshd_config(5)).
     private static readonly Dictionary<char, long> Units = new() { ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400, ['w'] = 604800 };
 
     private static readonly Dictionary<string, SshConfigKeyword> All = Table();
 
-    /// <summary>Whether every ssh_config line with this keyword takes effect. For other keywords, only the first line counts.</summary>
+    /// <summary>Whether every line with this keyword takes effect, instead of only the first.</summary>
     public bool Accumulates => Name is "IdentityFile" or "CertificateFile";
 
-    /// <summary>Whether this ssh_config keyword accepts several arguments on one line.</summary>
+    /// <summary>Whether one line can have several arguments.</summary>
     public bool TakesSeveral => Name is "UserKnownHostsFile" or "GlobalKnownHostsFile";
 
-    /// <summary>Whether this ssh_config keyword takes the rest of its line as a single argument, without splitting it into words.</summary>
+    /// <summary>Whether the rest of the line is a single argument.</summary>
     public bool TakesRest => Name is "ProxyJump" or "ProxyCommand" or "KnownHostsCommand";
 
-    /// <summary>Looks up an ssh_config keyword by name.</summary>
-    /// <param name="keyword">The keyword in lower case.</param>
-    /// <returns>The keyword's definition; null if EtcdHa does not use the keyword.</returns>
+    /// <summary>Takes a keyword in lower case. Null if EtcdHa does not use it.</summary>
     public static SshConfigKeyword? Find(string keyword) => All.GetValueOrDefault(keyword);
 
-    /// <summary>Parses a duration in the format of ssh_config.</summary>
     /// <param name="text">A number of seconds, or numbers with units such as <c>1m30s</c>. The word <c>none</c> means 0 seconds.</param>
     /// <returns>The duration; null if the text is invalid or exceeds 24 days, the limit of a timer.</returns>
     public static TimeSpan? Time(string text)

@@ -12,10 +12,8 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
     private static readonly char[] Blank = [' ', '\t', '\r'];
     private static readonly char[] KeywordEnd = [' ', '\t', '\r', '=', '"'];
 
-    /// <summary>Parses one line of an ssh_config file.</summary>
-    /// <returns>The line's keyword and arguments; null for an empty line or a comment.</returns>
-    /// <exception cref="FormatException">The line is malformed. The exception's message describes the problem and can be shown to the
-    /// user.</exception>
+    /// <summary>Null for an empty line or a comment.</summary>
+    /// <exception cref="FormatException">The line is malformed. The message can be shown to the user.</exception>
     public static SshConfigLine? Parse(string text)
     {
         string line = text.TrimEnd(LineEnd).TrimStart(Blank);
@@ -28,7 +26,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
         string keyword = end < 0 ? line : line[..end];
         string rest = end < 0 ? "" : line[end..].TrimStart(Blank);
 
-        // Skip an equals sign after the keyword, because ssh_config allows both "Keyword value" and "Keyword=value".
+        // ssh_config allows both "Keyword value" and "Keyword=value".
         rest = rest.StartsWith('=') ? rest[1..].TrimStart(Blank) : rest;
         return keyword.Length == 0 ? throw new FormatException("the line does not begin with a keyword")
             : rest.Length == 0 ? throw new FormatException($"the keyword {keyword} has no argument")
@@ -46,7 +44,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
                 i++;
             }
 
-            // Stop at the end of the line or at a comment. In ssh_config, "#" starts a comment only at the beginning of a word.
+            // "#" starts a comment only at the beginning of a word.
             if (i == text.Length || text[i] == '#')
             {
                 return words;

@@ -1,21 +1,16 @@
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>The result of checking whether a <c>Host</c> or <c>Match</c> block of ssh_config applies to a host.</summary>
-/// <param name="Applies">Whether the block's settings apply to the host. The value is also true if EtcdHa cannot decide this.</param>
-/// <param name="Undecided">The Match criterion that EtcdHa cannot evaluate, such as <c>exec</c>; null if all criteria were
-/// evaluated.</param>
+/// <summary>Whether a <c>Host</c> or <c>Match</c> block applies to a host.</summary>
+/// <param name="Applies">Also true if EtcdHa cannot decide.</param>
+/// <param name="Undecided">The criterion that EtcdHa cannot evaluate, such as <c>exec</c>; null if there is none.</param>
 /// <param name="Location">The <c>file:line</c> of the block's Match line.</param>
 internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Location = "");
 
-/// <summary>
-/// Evaluates the <c>Host</c> and <c>Match</c> lines of ssh_config. If EtcdHa cannot evaluate a Match criterion, such as <c>exec</c>, the
-/// result is marked as undecided.
-/// </summary>
+/// <summary>Evaluates the <c>Host</c> and <c>Match</c> lines of ssh_config.</summary>
 internal static class SshConfigMatch
 {
     private static readonly string[] Undecidable = ["exec", "localnetwork", "tagged", "version", "sessiontype", "command"];
 
-    /// <summary>Evaluates whether a <c>Host</c> line of ssh_config matches a host.</summary>
     /// <param name="host">The host name as the user wrote it.</param>
     /// <exception cref="FormatException">A pattern is empty.</exception>
     public static SshConfigBlock Host(SshConfigLine line, string host) =>
@@ -23,9 +18,8 @@ internal static class SshConfigMatch
             ? throw new FormatException("the keyword Host has an empty pattern")
             : new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
 
-    /// <summary>Evaluates a <c>Match</c> line of ssh_config.</summary>
-    /// <param name="isFinalPass">Whether ssh_config is being read for the second time, after the first pass has determined the final host
-    /// name. The Match criteria <c>final</c> and <c>canonical</c> are true only in this second pass.</param>
+    /// <param name="isFinalPass">Whether this is the second pass, after the first has determined the host name. Only then are <c>final</c>
+    /// and <c>canonical</c> true.</param>
     /// <param name="place">The <c>file:line</c> of the Match line.</param>
     /// <param name="config">The settings from the preceding lines.</param>
     /// <exception cref="FormatException">A criterion is unknown or lacks its argument.</exception>

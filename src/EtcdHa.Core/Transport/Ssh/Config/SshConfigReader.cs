@@ -2,9 +2,8 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 
 internal interface ISshConfigFiles
 {
-    /// <summary>Reads an ssh_config file.</summary>
-    /// <param name="isUsers">Whether the file is the user's own ssh_config. Such a file is rejected if other users can write to it.</param>
-    /// <returns>The file's text; null if the file does not exist.</returns>
+    /// <param name="isUsers">Whether this is the user's own ssh_config, which is rejected if other users can write to it.</param>
+    /// <returns>Null if the file does not exist.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>.</exception>
     string? Read(string path, bool isUsers);
 
@@ -23,8 +22,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     // The Include depth limit of OpenSSH (readconf.c, READCONF_MAX_DEPTH). The limit also stops a file that includes itself.
     private const int MaximumDepth = 16;
 
-    // The maximum total number of ssh_config files that Include lines may read. Without this limit, a file that includes itself twice would
-    // double the number of files at each of the 16 allowed nesting levels.
+    // Without this limit, a file that includes itself twice would double the number of files at each of the 16 levels.
     private const int MaximumFiles = 256;
 
     private static readonly char[] JumpEnd = [' ', '\t', '\r', '#'];
@@ -36,11 +34,9 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     private bool _isFinalPass;
     private bool _wantsFinalPass;
 
-    /// <summary>Reads the ssh_config settings that apply to one host.</summary>
-    /// <param name="path">The path of the ssh_config file. A missing file is treated as empty.</param>
-    /// <param name="systemPath">The path of the system-wide ssh_config, which ssh reads after <c>~/.ssh/config</c>. Pass null if the user
-    /// specified a configuration file, because ssh then reads only that file.</param>
-    /// <returns>The settings, and notices about skipped lines.</returns>
+    /// <param name="path">A missing file is treated as empty.</param>
+    /// <param name="systemPath">The system-wide ssh_config, which ssh reads after <c>~/.ssh/config</c>. Null if the user specified a file,
+    /// because ssh then reads only that one.</param>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUnsupported</c>: a relevant
     /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the
     /// files.</exception>
@@ -50,8 +46,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         reader.Pass(path, systemPath);
         if (reader._wantsFinalPass)
         {
-            // If the configuration contains "Match final", read all ssh_config files a second time, as ssh does. A value from the first
-            // reading takes precedence over a value from the second.
+            // After "Match final", ssh reads all files a second time. The values of the first pass take precedence.
             reader._isFinalPass = true;
             reader.Pass(path, systemPath);
         }
@@ -139,8 +134,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // Determines whether a Host or Match block of an included ssh_config file applies to the host. The parameter "inner" is the result for
-    // that block, and "outer" is the result for the block that contains the Include line. Both blocks must apply.
+    // A block in an included file (inner) applies only if the block with the Include line (outer) does too.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 

@@ -17,7 +17,6 @@ internal sealed record SshEnvironment(
 
     public Func<string, string?> Variable { get; init; } = _ => null;
 
-    /// <summary>The local host name, as the operating system reports it.</summary>
     public string LocalHost { get; init; } = "";
 
     /// <summary>The local user ID; 0 on Windows, as in OpenSSH for Windows.</summary>
@@ -26,18 +25,13 @@ internal sealed record SshEnvironment(
     /// <summary>The system-wide ssh_config, in the same folder as <see cref="SystemKnownHostsFile"/>.</summary>
     public string SystemConfigFile => Path.Combine(Path.GetDirectoryName(SystemKnownHostsFile)!, "ssh_config");
 
-    /// <summary>
-    /// The SSH agent to use if the SSH settings specify no agent and <c>SSH_AUTH_SOCK</c> is not set. Null if there is no default agent.
-    /// </summary>
+    /// <summary>The agent to use if the settings name none and <c>SSH_AUTH_SOCK</c> is not set; null if there is no default.</summary>
     public string? DefaultAgent { get; init; }
 
-    /// <summary>The object that reads ssh_config files. If null, no ssh_config file is read.</summary>
+    /// <summary>If null, no ssh_config file is read.</summary>
     internal ISshConfigFiles? ConfigFiles { get; init; }
 
-    /// <summary>
-    /// Returns the SSH defaults of the current user on this workstation. The system-wide known_hosts file has OpenSSH's default path:
-    /// <c>/etc/ssh/ssh_known_hosts</c>, or <c>%ProgramData%\ssh\ssh_known_hosts</c> on Windows.
-    /// </summary>
+    /// <summary>The defaults of the current user, with OpenSSH's path for the system-wide known_hosts.</summary>
     public static SshEnvironment Current()
     {
         string system = OperatingSystem.IsWindows()
@@ -57,8 +51,7 @@ internal sealed record SshEnvironment(
         };
     }
 
-    // Returns the user's home folder. On Windows, .NET ignores the USERPROFILE variable, so this method reads it explicitly. A test or a
-    // job can then override the home folder, as it can with HOME on Unix.
+    // .NET ignores USERPROFILE on Windows. Reading it lets a test or a job override the home folder, as HOME does on Unix.
     private static string CurrentHome()
         => OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("USERPROFILE") is { } home && Path.IsPathFullyQualified(home)
             ? home

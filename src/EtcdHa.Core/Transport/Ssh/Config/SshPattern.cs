@@ -7,8 +7,7 @@ internal static class SshPattern
 {
     public static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
     {
-        // On a mismatch, go back only to the most recent * in the pattern. Trying every earlier * as well would take exponential time for
-        // patterns such as *a*a*a*b.
+        // After a mismatch, go back only to the latest *. Trying the earlier ones too would take exponential time for *a*a*a*b.
         int p = 0, n = 0, star = -1, retry = 0;
         while (n < name.Length)
         {

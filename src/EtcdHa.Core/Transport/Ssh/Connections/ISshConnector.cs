@@ -4,7 +4,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
 /// <summary>
-/// Opens SSH connections. Code that works on hosts uses this interface, so it does not need to know how a connection is made.
+/// Opens SSH connections. This is how the rest of the core uses Transport/Ssh, which follows OpenSSH in reading ssh_config, verifying host
+/// keys and logging in. Connectors in this folder add pooling and retries around the one that uses SSH.NET.
 /// </summary>
 internal interface ISshConnector
 {

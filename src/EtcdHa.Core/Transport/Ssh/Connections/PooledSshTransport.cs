@@ -39,9 +39,7 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // Do not reuse this SSH connection after a remote command was cancelled or lost its connection, because the host may have
-            // stopped responding. Opening a new connection detects an unresponsive host faster than running another command on this
-            // connection.
+            // The host may have stopped responding. A new connection detects that faster than another command on this one.
             _isDoubtful = true;
             throw;
         }

@@ -33,10 +33,7 @@ internal sealed class SshConnectionLeases
     }
 }
 
-/// <summary>
-/// Gives one cmdlet access to the pool of SSH connections that the cmdlets of a pipeline share. The pool stays open until all leases are
-/// disposed.
-/// </summary>
+/// <summary>One cmdlet's access to the pool that a pipeline shares. The pool stays open until all leases are disposed.</summary>
 internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack) : IDisposable
 {
     private Action? _giveBack = giveBack;
@@ -46,9 +43,6 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
     /// <inheritdoc cref="SshConnectionPool.CreateConnector"/>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => pool.CreateConnector(opener);
 
-    /// <summary>
-    /// Releases this command's lease on the SSH connection pool. When the last lease is released, the pool closes its connections within
-    /// 300 ms. Safe to call more than once.
-    /// </summary>
+    /// <summary>After the last lease, the pool closes its connections within 300 ms. Safe to call more than once.</summary>
     public void Dispose() => Interlocked.Exchange(ref _giveBack, null)?.Invoke();
 }

@@ -3,22 +3,18 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>
-/// Keeps one shared SSH connection for each SSH target. A connection is opened when a caller first asks for it. A broken connection is
-/// replaced when the next caller asks for it.
-/// </summary>
+/// <summary>Keeps one shared connection for each SSH target. A request opens the connection, or replaces a broken one.</summary>
 /// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
-    // How long to wait for the SSH connections to close. The wait is short because a cmdlet must stop within 2 seconds of Ctrl+C, and
-    // stopping a remote command can use 1.5 of those seconds. A responsive host closes a connection in milliseconds.
+    // A cmdlet must stop within 2 seconds of Ctrl+C, and stopping a remote command can take 1.5 of them. A responsive host closes a
+    // connection in milliseconds.
     private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();
     private readonly List<Shared> _connections = [];
 
-    // This CancellationTokenSource is never disposed of, because abandoned connection attempts may still read its token. Nothing leaks,
-    // because it has no timer or wait handle.
+    // Never disposed of, because abandoned connection attempts may still read its token. It has no timer or wait handle to leak.
     private readonly CancellationTokenSource _closing = new();
 
     public bool IsConnected(ResolvedSshTarget target)
@@ -29,13 +25,12 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         }
     }
 
-    /// <summary>Returns a pooling SSH connector, which reuses this pool's connections.</summary>
-    /// <param name="opener">A function that creates a second connector, whose job is to open new connections for the pool. The function
-    /// receives the pooling connector as its argument, so that connections to jump hosts can be reused too.</param>
+    /// <summary>Returns a connector that reuses this pool's connections.</summary>
+    /// <param name="opener">Creates the connector that opens new connections. It receives the pooling one, so that jump hosts are reused
+    /// too.</param>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
-    // Returns a pooled SSH connection to the target. Disposing of the connection returns it to the pool. Cancellation stops only this
-    // caller's wait; the connection attempt continues for later callers.
+    // Cancellation stops only this caller's wait. The connection attempt continues for later callers.
     private async Task<ISshTransport> ConnectAsync(ISshConnector connector, ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         while (true)
@@ -55,16 +50,12 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
                 throw;
             }
 
-            // The pooled SSH connection broke while it was idle. Remove it from the pool, so that the next loop iteration opens a new
-            // connection.
+            // The connection broke while it was idle. The next iteration opens a new one.
             Return(connection, retire: true);
         }
     }
 
-    /// <summary>
-    /// Closes all SSH connections in the pool, and cancels any connection attempts that are in progress. If a connection does not close
-    /// within a short timeout, this method stops waiting for it.
-    /// </summary>
+    /// <summary>Closes all connections and cancels the attempts in progress. It waits only briefly for them.</summary>
     public void Dispose()
     {
         Shared[] connections;
@@ -90,8 +81,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
             Shared? found = Find(target);
 
-            // Connect on another thread (Task.Run). Connecting reads key files and known_hosts, which must not happen while this thread
-            // holds the connection pool's lock.
+            // Task.Run, because connecting reads key files and known_hosts, which must not happen under the pool's lock.
             Shared connection = found
                 ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)
@@ -133,21 +123,17 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             _pool.ConnectAsync(_opener, target, cancellationToken);
     }
 
-    // One SSH connection in the connection pool. The connection is either open or still being opened. Hold the pool's lock when you access
-    // the settable properties of this class.
+    // A connection that is open or being opened. Its settable properties need the pool's lock.
     private sealed class Shared(ResolvedSshTarget target, Task<ISshTransport> opened)
     {
         public ResolvedSshTarget Target => target;
 
         public Task<ISshTransport> Opened => opened;
 
-        /// <summary>The number of callers that are using this SSH connection or are waiting for it to open.</summary>
+        /// <summary>Includes the callers that are waiting for the connection to open.</summary>
         public int Users { get; set; }
 
-        /// <summary>
-        /// Whether the connection pool must stop reusing this SSH connection. This is true if the connection broke, or if a command on the
-        /// connection did not finish.
-        /// </summary>
+        /// <summary>Whether the connection must not be reused, because it broke or a command on it did not finish.</summary>
         public bool IsRetired { get; set; }
 
         public bool IsUsable => !IsRetired && (!opened.IsCompleted || opened.IsCompletedSuccessfully);
@@ -158,8 +144,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (opened.IsCompletedSuccessfully)
             {
-                // ConfigureAwait(false) prevents a deadlock here. The connection pool's Dispose method waits synchronously for this task,
-                // and may do so on a thread that has a synchronization context.
+                // ConfigureAwait(false) prevents a deadlock: Dispose waits for this task, possibly on a thread with a synchronization
+                // context.
                 await opened.Result.DisposeAsync().ConfigureAwait(false);
             }
         }

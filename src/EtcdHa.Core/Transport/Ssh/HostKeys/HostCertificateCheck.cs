@@ -5,31 +5,27 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Validates an SSH host certificate as OpenSSH does (see check_host_key in sshconnect.c and sshkey_cert_check_host in sshkey.c). The
-/// known_hosts file must list the certificate's CA as trusted for the host. The certificate must be a host certificate, be currently valid,
-/// and list the host name. It must not have critical options or a SHA-1 signature. A certificate that lists no host names (principals) is
-/// rejected, as in OpenSSH since 2025. This class does not verify signatures, because SSH.NET verifies them.
+/// Validates a host certificate as OpenSSH does (check_host_key in sshconnect.c, sshkey_cert_check_host in sshkey.c). A certificate without
+/// principals is rejected, as in OpenSSH since 2025. SSH.NET verifies the signatures, not this class.
 /// </summary>
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
-    /// <summary>The error text for an SSH host certificate that failed SSH.NET's signature verification.</summary>
+    /// <summary>The error text if SSH.NET's signature verification fails.</summary>
     public const string InvalidSignature =
         "either the CA's signature on the host certificate or the host's signature in the SSH handshake is invalid";
 
-    // The algorithms with which a CA may sign an SSH host certificate. The list is OpenSSH's CASignatureAlgorithms without the algorithms
-    // for hardware tokens, because SSH.NET cannot verify those signatures.
+    // OpenSSH's CASignatureAlgorithms without those of hardware tokens, which SSH.NET cannot verify.
     private static readonly string[] SignatureAlgorithms =
         ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "rsa-sha2-512", "rsa-sha2-256"];
 
     public SshCertificate? Presented { get; private set; }
 
     /// <summary>
-    /// The result of looking up the CA of the SSH host certificate in known_hosts: trusted, revoked or unknown. The result is unknown if
-    /// known_hosts does not list the CA, or if the certificate has no acceptable signature from that CA.
+    /// What known_hosts says about the CA. Unknown if it is not listed, or if the certificate has no acceptable signature from it.
     /// </summary>
     public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 
-    /// <summary>The reason why the certificate was rejected, for an error message; null if the certificate is valid.</summary>
+    /// <summary>Why the certificate was rejected; null if it is valid.</summary>
     public string? Problem { get; private set; }
 
     public bool IsAcceptable(SshCertificate certificate)

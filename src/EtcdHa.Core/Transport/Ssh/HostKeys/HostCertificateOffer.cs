@@ -9,15 +9,13 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal static class HostCertificateOffer
 {
     /// <summary>
-    /// Makes an SSH connection prefer host certificates to plain host keys, by listing the certificate algorithms first. SSH.NET verifies
-    /// the certificate's validity period, the CA's signature, and the host's signature of the key exchange. If the certificate is rejected,
-    /// the public key inside the certificate is checked like a plain host key, as OpenSSH does. In both cases, the host must prove that it
-    /// holds the private key.
+    /// Lists the certificate algorithms before the plain ones. SSH.NET verifies the certificate's validity period, the CA's signature, and
+    /// the host's signature of the key exchange. The key inside a rejected certificate is checked like a plain host key, as in OpenSSH. In
+    /// both cases, the host must prove that it holds the private key.
     /// </summary>
-    /// <param name="connection">The connection to be opened. Its algorithms for plain host keys must already be set.</param>
-    /// <param name="counts">A callback that decides whether to accept the host's certificate. It runs before any signature is verified. If
-    /// the callback returns false, the certificate's key is checked like a plain host key. If the callback throws, the connection is
-    /// aborted.</param>
+    /// <param name="connection">Its algorithms for plain host keys must already be set.</param>
+    /// <param name="counts">Decides whether to accept the certificate, before any signature is verified. An exception aborts the
+    /// connection.</param>
     public static void Add(ConnectionInfo connection, ResolvedSshTarget target, Func<SshCertificate, bool> counts)
     {
         Dictionary<string, Func<byte[], KeyHostAlgorithm>> plain = connection.HostKeyAlgorithms

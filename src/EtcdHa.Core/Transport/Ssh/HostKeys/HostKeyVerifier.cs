@@ -4,8 +4,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Verifies the SSH host key that a host presents. A key that cannot be verified is rejected. This class records why it rejected a key,
-/// because SSH.NET does not report the reason.
+/// Verifies the key or certificate that a host presents, with the help of this folder's known_hosts and key formats. It rejects a key that
+/// it cannot verify, and records the reason, because SSH.NET does not report one.
 /// </summary>
 internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
@@ -14,15 +14,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     private SshHostKey? _accepted;
     private bool _closed;
 
-    /// <summary>The reason why the host key was rejected; null if no key was rejected.</summary>
+    /// <summary>Null if no key was rejected.</summary>
     public Exception? Refusal { get; private set; }
 
-    /// <summary>Whether to request a host certificate, which is the case if known_hosts lists a CA for the host.</summary>
     public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
     /// <summary>Checks an SSH host certificate, except for its signatures, which are verified later.</summary>
-    /// <returns>True if the certificate is acceptable. If the result is false, the caller must take the public key from the certificate and
-    /// check it as an ordinary host key.</returns>
+    /// <returns>If false, the caller must check the certificate's key as an ordinary host key.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool IsAcceptable(SshCertificate certificate)
     {
@@ -30,8 +28,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         {
             if (_accepted is not null)
             {
-                // The host key was already accepted on this connection, so do not check the host certificate again. As in OpenSSH, an open
-                // connection continues even if the certificate has expired in the meantime.
+                // The key was already accepted. As in OpenSSH, an open connection continues even if the certificate has expired since.
                 return false;
             }
 
@@ -46,10 +43,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>
-    /// Returns the exception that explains why the SSH host key was rejected; null if the connection attempt did not fail because of the
-    /// host key.
-    /// </summary>
+    /// <summary>Why the host key was rejected; null if the attempt did not fail because of it.</summary>
     /// <param name="isUnverified">Whether SSH.NET reported that the host key could not be verified.</param>
     public Exception? Explain(bool isUnverified)
     {
@@ -61,10 +55,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Decides whether to trust the key that the SSH host presents.</summary>
-    /// <param name="blob">The host key in SSH wire format. SSH.NET has already verified that the host holds the matching private
-    /// key.</param>
-    /// <returns>True if the key is trusted and the connection may continue. The method never throws.</returns>
+    /// <summary>Whether the key is trusted and the connection may continue. Never throws.</summary>
+    /// <param name="blob">The key in wire format. SSH.NET has already verified that the host holds its private key.</param>
     public bool Accept(byte[] blob)
     {
         lock (_lock)
@@ -93,7 +85,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Rejects every SSH host key from now on. Call this method when the connection attempt is abandoned.</summary>
+    /// <summary>Rejects every key from now on. Call it when the connection attempt is abandoned.</summary>
     public void Close()
     {
         lock (_lock)
@@ -106,8 +98,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // Accept the host key even if known_hosts does not list it, because the host presented a valid SSH host certificate for the
-            // key. SSH.NET has already verified the certificate's signatures.
+            // A key with a valid certificate need not be in known_hosts. SSH.NET has already verified the signatures.
             return;
         }
 
@@ -120,14 +111,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // Reject a host that presents an invalid certificate from a CA that known_hosts trusts. The AcceptNew policy accepts only
-            // unknown hosts, and a host counts as known if known_hosts lists its CA.
+            // AcceptNew accepts only unknown hosts, and a host whose CA is in known_hosts counts as known.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);
             }
 
-            // As in OpenSSH, do not accept an unknown host key if the host name has characters that cannot be written to known_hosts.
+            // As in OpenSSH, the key is refused if the host's name cannot be written to known_hosts.
             string file = target.KnownHostsFiles is [var first, ..] && target.KnownHostsName.IsRecordable ? first : throw Unknown(key);
             verdict = KnownHostsStore.Append(file, target.KnownHostsName, key, target.HashKnownHosts);
         }

@@ -6,27 +6,21 @@ internal enum HostKeyStatus
     Trusted,
     Unknown,
 
-    /// <summary>
-    /// known_hosts has keys for the host, but the key that the host presented is not among them. The listed keys may be of any key type.
-    /// </summary>
+    /// <summary>known_hosts has only other keys for the host, of any type.</summary>
     Changed,
     Revoked,
 }
 
-/// <summary>The result of looking up an SSH host key in known_hosts.</summary>
-/// <param name="Entry">The known_hosts line that determined the result. The line either lists the key, lists a different key for the host,
-/// or revokes the key. Null if the host is unknown.</param>
+/// <summary>A status and its evidence.</summary>
+/// <param name="Entry">The line that lists the key, lists a different key, or revokes the key. Null if the host is unknown.</param>
 internal sealed record HostKeyVerdict(HostKeyStatus Status, KnownHostsEntry? Entry);
 
 /// <summary>All known_hosts files, searched as in OpenSSH: the files form one list, and revocations take precedence.</summary>
 internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 {
     /// <summary>
-    /// Checks a plain SSH host key (not a certificate) against known_hosts, as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A
-    /// revoked key is always rejected. A key that is listed for the host is trusted. If known_hosts lists only other keys for the host, the
-    /// result is "host key changed", even if those keys have another type. If the host uses a port other than 22 and has no entry, the host
-    /// name is looked up again without the port. That second lookup can result in a trusted key, but never in "host key changed"
-    /// (sshconnect.c, check_host_key).
+    /// Checks a plain key as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A host that has no entry with its port is looked up
+    /// again without the port. That second lookup never results in Changed (sshconnect.c, check_host_key).
     /// </summary>
     public HostKeyVerdict Check(KnownHostsName name, SshHostKey key)
     {
@@ -41,8 +35,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     }
 
     /// <summary>
-    /// Checks whether known_hosts trusts the CA that signed an SSH host certificate. The result is Trusted if an <c>@cert-authority</c>
-    /// line lists the CA. The result is Revoked if known_hosts revokes either the CA or the certificate's host key.
+    /// Trusted if an <c>@cert-authority</c> line lists the certificate's CA. Revoked if either the CA or the host key is revoked.
     /// </summary>
     public HostKeyVerdict CheckCa(KnownHostsName name, SshCertificate certificate)
     {
@@ -50,16 +43,13 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
         return verdict.Status == HostKeyStatus.Unknown && name.WithoutPort is { } plain ? CheckCa(plain, certificate) : verdict;
     }
 
-    /// <summary>
-    /// Checks whether known_hosts lists an SSH CA for a host. EtcdHa asks a host for its SSH host certificate only if such a CA is listed.
-    /// </summary>
+    /// <summary>A host is asked for its certificate only if known_hosts lists a CA for it.</summary>
     public bool HasCa(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
         entry.Marker == KnownHostsMarker.CertificateAuthority
         && (entry.Matches(name.Text) || (name.WithoutPort is { } plain && entry.Matches(plain))));
 
     /// <summary>
-    /// Returns the types of the keys that known_hosts lists for a host, not counting CA keys. EtcdHa prefers these key types in the SSH
-    /// handshake, so that the host presents a key that can be verified against known_hosts.
+    /// The types of the host's keys, without CA keys. The handshake prefers them, so that the host presents a key that can be verified.
     /// </summary>
     public IReadOnlySet<string> KnownTypes(KnownHostsName name)
     {
@@ -83,7 +73,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
             return new HostKeyVerdict(HostKeyStatus.Trusted, same);
         }
 
-        // Choose the known_hosts line to report as the conflict: one with the same key type if possible, otherwise any line for the host.
+        // Report a line with the same key type as the conflict, if there is one.
         KnownHostsEntry? other = plain.Find(entry => entry.Key.Type == key.Type) ?? plain.FirstOrDefault();
         return new HostKeyVerdict(other is null ? HostKeyStatus.Unknown : HostKeyStatus.Changed, other);
     }

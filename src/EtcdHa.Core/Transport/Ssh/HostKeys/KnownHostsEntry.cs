@@ -12,7 +12,7 @@ internal enum KnownHostsMarker
     /// <summary><c>@cert-authority</c>: the key is a CA that signs host certificates, not a host key.</summary>
     CertificateAuthority,
 
-    /// <summary>The known_hosts line starts with <c>@revoked</c>, so the key on that line must never be accepted.</summary>
+    /// <c>@revoked</c>: the key must never be accepted.
     Revoked,
 }
 
@@ -21,11 +21,10 @@ internal enum KnownHostsMarker
 /// <param name="Hosts">The host field as written: patterns joined by commas, or one hashed name.</param>
 internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker Marker, string Hosts, SshHostKey Key)
 {
-    // The prefix of a hashed host name in known_hosts. OpenSSH supports only one hash: HMAC-SHA1 of the host name, with a salt as the key.
+    // OpenSSH supports only one hash for host names: HMAC-SHA1, with a salt as the key.
     private const string HashPrefix = "|1|";
 
-    // The maximum length of one host pattern in a known_hosts line. If any pattern of a line is longer, OpenSSH treats the whole line as
-    // not matching (match.c, match_pattern_list).
+    // A line with a longer pattern matches nothing in OpenSSH (match.c, match_pattern_list).
     private const int MaximumPatternLength = 1022;
 
     private static readonly char[] Blank = [' ', '\t'];
@@ -51,15 +50,11 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    /// <summary>
-    /// Returns the host field for a new known_hosts line: the plain host name, or the name hashed with a new random salt.
-    /// </summary>
+    /// <summary>The host field of a new line. A hashed name gets a new random salt.</summary>
     public static string HostField(KnownHostsName name, bool hashed) =>
         hashed ? Hash(name.Text, RandomNumberGenerator.GetBytes(HMACSHA1.HashSizeInBytes)) : name.Text;
 
-    /// <summary>Checks whether this known_hosts line applies to a host.</summary>
-    /// <param name="name">The host name in known_hosts format: lower case, and <c>[host]:port</c> if the port is not 22.</param>
-    /// <returns>True if one of the line's patterns matches and no negated pattern matches, or if the line's hashed name matches.</returns>
+    /// <param name="name">In lower case, and <c>[host]:port</c> if the port is not 22.</param>
     public bool Matches(string name)
     {
         if (Hosts.StartsWith('|'))
@@ -72,8 +67,7 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             && SshPattern.MatchesAny(patterns, name);
     }
 
-    // Reads the marker (@revoked or @cert-authority) at the start of a known_hosts line. A line has at most one marker. As in OpenSSH, the
-    // marker ends at the first space. If the line has no space, the marker ends at the first tab.
+    // A line has at most one marker. As in OpenSSH, it ends at the first space, or at the first tab if the line has no space.
     private static KnownHostsMarker? ReadMarker(ref string text)
     {
         if (text[0] != '@')
@@ -91,9 +85,8 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key field of a known_hosts line, which holds a public key or, rarely, an SSH certificate. If a @revoked line holds a
-    // certificate, the method returns the certificate's public key, so that this key is revoked. If any other line holds a certificate, the
-    // method returns the whole certificate. That value never matches a host's public key, so EtcdHa reports a changed host key.
+    // The field rarely holds a certificate. A @revoked line then revokes the certificate's key. Any other line yields the whole
+    // certificate, which matches no host key, so the key is reported as changed.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

@@ -3,8 +3,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <summary>A parsed known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). Lines that OpenSSH would ignore are skipped.</summary>
 internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry> Entries)
 {
-    /// <summary>Parses the text of a known_hosts file.</summary>
-    /// <param name="text">The file's text, with one character per byte. Lines end with LF or CRLF.</param>
+    /// <param name="text">One character per byte. Lines end with LF or CRLF.</param>
     public static KnownHostsFile Parse(string path, string text) =>
         new(path, [.. Lines(text).Select((line, index) => KnownHostsEntry.Parse(path, index + 1, line)).OfType<KnownHostsEntry>()]);
 
@@ -40,8 +39,7 @@ internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry
         return new KnownHostsFile(path, entries);
     }
 
-    // Splits a file's text into lines. The lines are returned one at a time, so that the lines of a large file are not all in memory at
-    // once.
+    // Lazy, so that the lines of a large file are not all in memory at once.
     private static IEnumerable<string> Lines(string text)
     {
         for (int start = 0; start < text.Length;)

@@ -5,21 +5,17 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// A host name as it appears in known_hosts. OpenSSH compares these names byte by byte. To match that behavior, each character of the
-/// stored string represents one byte of the name's UTF-8 encoding. As a result, the wildcard <c>?</c> matches one byte, and only ASCII
-/// letters are case-insensitive.
+/// A host name as it appears in known_hosts. OpenSSH compares bytes, so each character here is one byte of the UTF-8 name: <c>?</c> matches
+/// one byte, and only ASCII letters are case-insensitive.
 /// </summary>
-/// <param name="Text">The host name in lower case. It has the form <c>[host]:port</c> if the port is not 22.</param>
-/// <param name="WithoutPort">The host name without the port, which is looked up if known_hosts has no entry for <paramref name="Text"/>.
-/// Null if <paramref name="Text"/> contains no port.</param>
+/// <param name="Text">In lower case, and <c>[host]:port</c> if the port is not 22.</param>
+/// <param name="WithoutPort">Looked up if <paramref name="Text"/> has no entry; null if that has no port.</param>
 internal sealed record KnownHostsName(string Text, string? WithoutPort)
 {
     // Characters that OpenSSH refuses to write into known_hosts (sshconnect.c, check_host_key), because they have a special meaning there.
     private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!");
 
-    /// <summary>
-    /// Whether the host name can be written to known_hosts. False if it contains a character that has a special meaning in that file.
-    /// </summary>
+    /// <summary>Whether the name can be written to known_hosts.</summary>
     public bool IsRecordable => !(WithoutPort ?? Text).AsSpan().ContainsAny(Unrecordable);
 
     public static KnownHostsName Of(string host, int port)
@@ -30,9 +26,7 @@ internal sealed record KnownHostsName(string Text, string? WithoutPort)
             : new KnownHostsName(string.Create(CultureInfo.InvariantCulture, $"[{name}]:{port}"), name);
     }
 
-    /// <summary>
-    /// Creates the known_hosts name for a host that has a HostKeyAlias in ssh_config. Such a name never includes the port.
-    /// </summary>
+    /// <summary>A HostKeyAlias never includes the port.</summary>
     public static KnownHostsName OfAlias(string alias) => new(Bytes(alias), null);
 
     /// <summary>Converts only ASCII letters to lower case, as OpenSSH does.</summary>

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <summary>Reads known_hosts files from disk, and appends the keys of new hosts.</summary>
 internal static class KnownHostsStore
 {
-    /// <summary>The maximum size of a known_hosts file in bytes, enough for about 150,000 hosts.</summary>
+    /// <summary>In bytes; enough for about 150,000 hosts.</summary>
     public const int MaximumLength = 16 << 20;
 
     private const string KrlMagic = "SSHKRL\n\0";
@@ -15,8 +15,7 @@ internal static class KnownHostsStore
     private const int LockAttempts = 200;
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(25);
 
-    // The error codes which mean that another process has locked a file: EAGAIN on Linux (11) and macOS (35), and ERROR_SHARING_VIOLATION
-    // on Windows (32).
+    // Another process has locked the file: EAGAIN on Linux (11) and macOS (35), and ERROR_SHARING_VIOLATION on Windows (32).
     private static readonly int[] TakenErrors = [11, 35, 32];
 
     /// <summary>
@@ -32,15 +31,12 @@ internal static class KnownHostsStore
     ]);
 
     /// <summary>
-    /// Appends a host key to a known_hosts file. The method first locks and rereads the file, because another process may have added a key
-    /// for the same host since the file was last read. OpenSSH's ssh client ignores the lock, so this method cannot detect a key that ssh
-    /// adds at the same moment.
+    /// Locks and rereads the file before appending, because another process may have added a key for the same host. ssh ignores the lock,
+    /// so a key that it adds at the same moment is not detected.
     /// </summary>
-    /// <param name="path">The path of the known_hosts file, or of a link to it. A missing file is created with mode 0600. A missing folder
-    /// is created with mode 0700.</param>
-    /// <returns>The verdict Trusted if the key is now in the file. If another process has added a conflicting entry, the method instead
-    /// returns the verdict from checking the key against that entry.</returns>
-    /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnwritable</c>: the key could not be recorded.</exception>
+    /// <param name="path">May be a link. A missing file is created with mode 0600, and a missing folder with 0700.</param>
+    /// <returns>Trusted if the key is now in the file; otherwise the verdict of the conflicting entry that another process added.</returns>
+    /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnwritable</c>.</exception>
     public static HostKeyVerdict Append(string path, KnownHostsName name, SshHostKey key, bool hashed = false)
     {
         try
@@ -59,8 +55,7 @@ internal static class KnownHostsStore
             string hosts = KnownHostsEntry.HostField(name, hashed);
             if (stream.CanSeek)
             {
-                // Move to the end of the known_hosts file only if the file supports seeking. Some users set known_hosts to /dev/null, which
-                // is not seekable.
+                // Some users set known_hosts to /dev/null, which is not seekable.
                 stream.Seek(0, SeekOrigin.End);
             }
 
@@ -79,8 +74,7 @@ internal static class KnownHostsStore
     {
         try
         {
-            // Report an error for a known_hosts file in UTF-16, which OpenSSH cannot read either. Without this error, every host would seem
-            // unknown, and the user would be told to add a host key that is already in the file.
+            // OpenSSH cannot read UTF-16 either. Without this error, the user would be told to add a key that is already in the file.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
                 ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path }
@@ -118,7 +112,7 @@ internal static class KnownHostsStore
 
     private static string ReadFile(string path)
     {
-        // Wait until the known_hosts file is free. It is locked, even for readers, while another connection appends a host key.
+        // The file is locked, even for readers, while another connection appends a key.
         using FileStream stream = OpenWhenFree(path, new() { Share = FileShare.ReadWrite | FileShare.Delete });
         return ReadText(stream, path);
     }
@@ -150,8 +144,7 @@ internal static class KnownHostsStore
         return OpenWhenFree(path, options);
     }
 
-    // Opens a file, and retries while another thread or process has the file locked. Retries are needed because opening a locked file fails
-    // immediately instead of waiting. The lock comes from FileShare.None, which is advisory on Unix and mandatory on Windows.
+    // Opening a locked file fails instead of waiting. The lock of FileShare.None is advisory on Unix and mandatory on Windows.
     private static FileStream OpenWhenFree(string path, FileStreamOptions options)
     {
         for (int attempt = 1; ; attempt++)

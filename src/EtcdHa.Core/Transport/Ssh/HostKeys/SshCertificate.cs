@@ -15,7 +15,6 @@ internal enum SshCertificateKind : uint
 /// An OpenSSH certificate that has been parsed but not verified. OpenSSH's PROTOCOL.certkeys file defines the format. Text fields are
 /// decoded as Latin-1, so each byte becomes one character.
 /// </summary>
-/// <param name="Key">The public key that the certificate was issued for.</param>
 /// <param name="Principals">The user or host names that the certificate is valid for.</param>
 /// <param name="ValidAfter">The first second of validity, in Unix time.</param>
 /// <param name="ValidBefore">The first second after the validity period, in Unix time. The maximum value means no expiry.</param>
@@ -36,15 +35,13 @@ internal sealed record SshCertificate(
     string SignatureAlgorithm,
     ReadOnlyMemory<byte> Blob)
 {
-    // Size limits for parsing an SSH certificate. The certificate must fit in one SSH packet, and may not have more principals than OpenSSH
-    // allows (SSHKEY_CERT_MAX_PRINCIPALS).
+    // A certificate must fit in one SSH packet. The limit on principals is OpenSSH's SSHKEY_CERT_MAX_PRINCIPALS.
     private const int MaximumLength = 1 << 18;
     private const int MaximumPrincipals = 256;
 
     public static bool IsCertificate(string type) => type.EndsWith(SshAlgorithms.CertificateSuffix, StringComparison.Ordinal);
 
-    /// <summary>Parses an OpenSSH certificate in SSH wire format.</summary>
-    /// <returns>The certificate, or null if the bytes are not exactly one complete certificate.</returns>
+    /// <summary>Null if the bytes are not exactly one complete certificate in wire format.</summary>
     public static SshCertificate? FromBlob(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);
@@ -71,17 +68,14 @@ internal sealed record SshCertificate(
                     SshHostKey.FromBlob(ca)!, algorithm, blob.ToArray());
     }
 
-    /// <summary>Compares a time with the certificate's validity period.</summary>
-    /// <returns>Negative if the certificate is not yet valid, zero if it is valid, positive if it has expired.</returns>
+    /// <summary>Negative if the certificate is not yet valid, zero if it is valid, and positive if it has expired.</summary>
     public int CompareTo(DateTimeOffset now)
     {
         ulong seconds = (ulong)Math.Max(0, now.ToUnixTimeSeconds());
         return seconds < ValidAfter ? -1 : seconds >= ValidBefore ? 1 : 0;
     }
 
-    /// <summary>Converts a validity time from an SSH certificate to a date.</summary>
-    /// <param name="seconds">A Unix time.</param>
-    /// <returns>The date; null if the value exceeds the range of <see cref="DateTimeOffset"/>.</returns>
+    /// <summary>Converts a Unix time; null if it exceeds the range of <see cref="DateTimeOffset"/>.</summary>
     public static DateTimeOffset? DateOf(ulong seconds) =>
         seconds <= (ulong)DateTimeOffset.MaxValue.ToUnixTimeSeconds() ? DateTimeOffset.FromUnixTimeSeconds((long)seconds) : null;
 
@@ -95,8 +89,7 @@ internal sealed record SshCertificate(
         return SshKeyFormat.ReadFields(ref reader, plainType) ? SshHostKey.FromBlob([.. type, .. blob[start..reader.Position]]) : null;
     }
 
-    // Reads a list of names from a field of an SSH certificate. If withValues is true, each name in the field is followed by a value, which
-    // is skipped.
+    // With withValues, each name is followed by a value, which is skipped.
     private static List<string>? ReadNames(ReadOnlySpan<byte> list, bool withValues)
     {
         SshWireReader reader = new(list);

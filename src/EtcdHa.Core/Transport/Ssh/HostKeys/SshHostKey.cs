@@ -20,8 +20,7 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
     /// <summary>The fingerprint as <c>ssh-keygen -lf</c> prints it: <c>SHA256:</c> followed by base64 without padding.</summary>
     public string Fingerprint => FingerprintPrefix + Convert.ToBase64String(SHA256.HashData(_blob)).TrimEnd('=');
 
-    /// <summary>Parses a public host key in SSH wire format.</summary>
-    /// <returns>The key; null if the bytes do not begin with the name of a key type.</returns>
+    /// <summary>Null if the bytes do not begin with the name of a key type.</summary>
     public static SshHostKey? FromBlob(ReadOnlySpan<byte> blob) =>
         new SshWireReader(blob).TryReadText(out string type) && type.Length is > 0 and <= 64
             && !type.AsSpan().ContainsAnyExceptInRange('!', '~')
@@ -48,16 +47,13 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
         string digits = string.Concat(base64.Where(c => !IsWhiteSpace(c)));
         byte[] blob = new byte[digits.Length];
 
-        // Accept the base64 text only if encoding the decoded bytes gives the same text again. This rejects text whose unused trailing bits
-        // are not zero. .NET would accept such text, but OpenSSH rejects it in a host key.
+        // Encoding the bytes again rejects text whose unused trailing bits are not zero, which .NET accepts but OpenSSH does not.
         return Convert.TryFromBase64String(digits, blob, out int length) && Convert.ToBase64String(blob, 0, length) == digits
             ? blob[..length]
             : null;
     }
 
-    /// <summary>Validates and normalizes an SSH host key fingerprint.</summary>
-    /// <param name="text">The user's input: <c>SHA256:</c> and 43 base64 characters, with optional padding.</param>
-    /// <returns>The normalized fingerprint; null if the text is invalid. MD5 fingerprints are not accepted.</returns>
+    /// <summary>Null if the text is not <c>SHA256:</c> and 43 base64 characters, with optional padding. MD5 is not accepted.</summary>
     public static string? NormalizeFingerprint(string? text)
     {
         string trimmed = (text ?? "").Trim();
@@ -88,7 +84,6 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
 
     public override string ToString() => $"{Type} {Convert.ToBase64String(_blob)}";
 
-    // Checks whether a character is whitespace that is allowed in a base64-encoded host key. The rule is the same as in the C function
-    // isspace.
+    // The same rule as C's isspace.
     private static bool IsWhiteSpace(char c) => c is ' ' or (>= '\t' and <= '\r');
 }

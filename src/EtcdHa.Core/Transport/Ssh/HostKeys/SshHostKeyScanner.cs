@@ -18,14 +18,9 @@ internal static class SshHostKeyScanner
         ["rsa-sha2-512", "rsa-sha2-256"],
     ];
 
-    /// <summary>
-    /// Fetches a host's SSH host keys and looks them up in known_hosts. This method never changes known_hosts, regardless of the host key
-    /// policy.
-    /// </summary>
-    /// <param name="hops">The connector that opens connections to jump hosts. This method logs in to the jump hosts, but not to the target
-    /// host.</param>
-    /// <returns>The host's Ed25519, ECDSA and RSA keys, followed by its SSH host certificate if it has one. The list is never
-    /// empty.</returns>
+    /// <summary>Fetches a host's keys and looks them up in known_hosts. Never changes known_hosts, whatever the policy.</summary>
+    /// <param name="hops">Connects to the jump hosts, which do need a login.</param>
+    /// <returns>The Ed25519, ECDSA and RSA keys, and then the certificate if there is one. Never empty.</returns>
     /// <exception cref="EtcdSshException">The host cannot be reached or has no supported key, or known_hosts cannot be read.</exception>
     public static async Task<IReadOnlyList<EtcdSshHostKey>> ScanAsync(
         ResolvedSshTarget target, ISshConnector hops, CancellationToken cancellationToken)
@@ -36,10 +31,9 @@ internal static class SshHostKeyScanner
         SortedDictionary<int, SshHostKey> keys = [];
         bool isVerified = true;
 
-        // Fetch the host's keys with as few connections as possible, because sshd penalizes clients that disconnect without logging in
-        // (sshd_config(5), PerSourcePenalties). Each connection offers all key types that are still missing, and the host replies with one
-        // key. The first connection also asks for an SSH host certificate. A certificate contains one of the host's keys, so it needs no
-        // extra connection.
+        // Use as few connections as possible, because sshd penalizes clients that leave without logging in (sshd_config(5),
+        // PerSourcePenalties). Each connection offers all missing key types and gets one key. The first also asks for a certificate, which
+        // contains one of the keys and so costs no extra connection.
         while (keys.Count < Kinds.Length)
         {
             bool requestsCertificate = keys.Count == 0 && isVerified;
@@ -79,8 +73,7 @@ internal static class SshHostKeyScanner
     {
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
 
-        // For a scanned SSH host key, report the status Changed only if known_hosts lists a different key of the same type for the host. If
-        // known_hosts lists only keys of other types, report the status Unknown.
+        // A scanned key is Changed only if known_hosts lists another key of the same type. Keys of other types leave it Unknown.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
         EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
             ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown
@@ -165,8 +158,7 @@ internal static class SshHostKeyScanner
                 throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
             }
 
-            // A connection error is expected here and is ignored. The scanner deliberately aborts the SSH handshake as soon as it has
-            // received the host key and the host's signature.
+            // The error is expected: the scanner aborts the handshake as soon as it has the host's key and signature.
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;

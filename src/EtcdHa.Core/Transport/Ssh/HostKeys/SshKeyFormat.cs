@@ -14,8 +14,7 @@ internal static class SshKeyFormat
 
     private delegate bool Fields(ref SshWireReader reader);
 
-    // The supported SSH key types, each with the parser for its fields. Types that start with "sk-" are keys on hardware tokens; an SSH CA
-    // may have such a key, but a host does not. DSA is not listed, because OpenSSH 10 removed DSA support.
+    // "sk-" keys are on hardware tokens; a CA may have one, but a host does not. DSA is missing because OpenSSH 10 removed it.
     private static readonly Dictionary<string, Fields> Types = new(StringComparer.Ordinal)
     {
         ["ssh-ed25519"] = Ed25519,
@@ -28,18 +27,14 @@ internal static class SshKeyFormat
             (ref SshWireReader reader) => Ecdsa(ref reader, "nistp256", 32) && reader.TryReadString(out _),
     };
 
-    /// <summary>Checks whether the bytes are exactly one well-formed SSH public key.</summary>
-    /// <returns>False for an SSH certificate, an unknown key type, a missing or invalid field, or extra bytes after the key.</returns>
+    /// <summary>False for a certificate, an unknown key type, a missing or invalid field, or extra bytes after the key.</summary>
     public static bool IsPlainKey(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);
         return reader.TryReadText(out string type) && ReadFields(ref reader, type) && reader.AtEnd;
     }
 
-    /// <summary>
-    /// Reads the type-specific fields of an SSH public key. The reader must be positioned after the key type or, in an SSH certificate,
-    /// after the nonce.
-    /// </summary>
+    /// <summary>The reader must be positioned after the key type or, in a certificate, after the nonce.</summary>
     /// <returns>False if the type is unknown, or a field is missing or invalid.</returns>
     public static bool ReadFields(ref SshWireReader reader, string type) =>
         Types.TryGetValue(type, out Fields? read) && read(ref reader);
@@ -51,8 +46,7 @@ internal static class SshKeyFormat
         reader.TryReadString(out ReadOnlySpan<byte> exponent) && Bits(exponent) is > 0 and <= MaximumRsaBits
         && reader.TryReadString(out ReadOnlySpan<byte> modulus) && Bits(modulus) is >= MinimumRsaBits and <= MaximumRsaBits;
 
-    // Validates the fields of an ECDSA public key. Its curve point must be uncompressed: the byte 4, followed by the x and y coordinates
-    // (RFC 5656, 3.1).
+    // The point must be uncompressed: the byte 4, followed by x and y (RFC 5656, 3.1).
     private static bool Ecdsa(ref SshWireReader reader, string curve, int coordinateLength) =>
         reader.TryReadText(out string name) && name == curve
         && reader.TryReadString(out ReadOnlySpan<byte> point) && point.Length == 1 + (2 * coordinateLength) && point[0] == 4;

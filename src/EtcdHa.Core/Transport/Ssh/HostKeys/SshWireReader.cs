@@ -14,7 +14,6 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
     public readonly bool AtEnd => _rest.IsEmpty;
     public readonly int Position => _length - _rest.Length;
 
-    /// <summary>Encodes a string in SSH wire format: a four-byte length, followed by the string's bytes.</summary>
     public static byte[] EncodeString(ReadOnlySpan<byte> text)
     {
         byte[] wire = new byte[sizeof(uint) + text.Length];
@@ -23,7 +22,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
         return wire;
     }
 
-    /// <summary>Reads a string in SSH wire format, and decodes each byte as one character (Latin-1).</summary>
+    /// <summary>Decodes each byte as one character (Latin-1).</summary>
     public bool TryReadText(out string text)
     {
         bool isRead = TryReadString(out ReadOnlySpan<byte> bytes);

@@ -6,8 +6,7 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// <summary>The request data for a direct-tcpip channel, which makes the host open a TCP connection (RFC 4254, 7.2).</summary>
 internal sealed class DirectTcpipInfo(string host, int port) : ChannelOpenInfo
 {
-    // The originator address in the SSH forwarding request. A fixed value is enough, because the SSH server uses this address only for
-    // logging.
+    // A fixed address is enough, because the server only logs it.
     private static readonly byte[] Originator = "127.0.0.1"u8.ToArray();
 
     private readonly byte[] _host = Encoding.UTF8.GetBytes(host);

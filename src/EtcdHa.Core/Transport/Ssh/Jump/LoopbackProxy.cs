@@ -30,19 +30,14 @@ internal sealed class LoopbackProxy : IDisposable
 
     public int Port { get; }
 
-    /// <summary>
-    /// The password that a client must send to use this proxy. Each proxy generates its own random password, which works for only one
-    /// connection.
-    /// </summary>
+    /// <summary>Random for each proxy, and valid for one connection.</summary>
     public string Password { get; } = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));
 
-    /// <summary>
-    /// Waits until a client connects to the proxy with the correct password. The proxy then stops listening for more clients.
-    /// </summary>
+    /// <summary>Waits for a client with the correct password. The proxy then stops listening.</summary>
     /// <exception cref="ObjectDisposedException">The proxy was disposed of before a client connected.</exception>
     public Task<Socket> WaitForClientAsync() => _admitted.Task;
 
-    /// <summary>Stops the proxy from listening on its port. A connection that was already accepted stays open.</summary>
+    /// <summary>A connection that was already accepted stays open.</summary>
     public void Dispose()
     {
         CloseListener();
@@ -54,13 +49,13 @@ internal sealed class LoopbackProxy : IDisposable
     {
         try
         {
-            // Shut down the listening socket before closing it. If this process is just starting a child process, the child briefly holds a
-            // copy of the socket. Without the shutdown, that copy would keep the port open.
+            // A child process that is just starting briefly holds a copy of the socket. Without the shutdown, that copy keeps the port
+            // open.
             _listener.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Ignore the error: some systems cannot shut down a listening socket, and the socket may already be closed.
+            // Some systems cannot shut down a listening socket, and it may already be closed.
         }
 
         _listener.Dispose();
@@ -77,7 +72,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Stop accepting connections. The listening socket was closed, because a client has authenticated or the proxy was disposed of.
+            // The listener was closed, because a client has authenticated or the proxy was disposed of.
         }
     }
 
@@ -99,7 +94,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The proxy's client disconnected or timed out before it authenticated. Ignore the error, and close the client's socket below.
+            // The client disconnected or timed out before it authenticated.
         }
 
         socket.Dispose();
@@ -113,8 +108,7 @@ internal sealed class LoopbackProxy : IDisposable
             .Any(line => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(line), expected));
     }
 
-    // Reads the client's HTTP CONNECT request. The client sends no tunnel data until it gets the proxy's response, so this method cannot
-    // read past the end of the request.
+    // The client sends no tunnel data before the proxy's response, so this cannot read past the end of the request.
     private static async Task<byte[]> ReadRequestAsync(Socket socket, CancellationToken cancellationToken)
     {
         byte[] request = new byte[MaximumRequest];

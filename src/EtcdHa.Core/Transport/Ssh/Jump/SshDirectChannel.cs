@@ -46,8 +46,7 @@ internal sealed class SshDirectChannel : Stream
         session.ErrorOccured += OnDisconnected;
     }
 
-    /// <summary>Opens an SSH channel through which the SSH host forwards a TCP connection to the given host and port.</summary>
-    /// <param name="number">The channel number, which must be unique within the SSH connection.</param>
+    /// <param name="number">Must be unique within the SSH connection.</param>
     /// <param name="host">The address or name to connect to, as seen from the SSH host.</param>
     /// <exception cref="SshChannelRefusedException">The SSH host refused or failed to open the TCP connection.</exception>
     /// <exception cref="SshConnectionException">The SSH connection was lost.</exception>
@@ -106,8 +105,8 @@ internal sealed class SshDirectChannel : Stream
     }
 
     /// <summary>
-    /// Writes data, and blocks while the SSH channel's flow-control window is full. If the host has closed the channel, the data is
-    /// discarded without an error. Only a read reports that the channel is closed.
+    /// Blocks while the flow-control window is full. After the host has closed the channel, the data is silently discarded; only a read
+    /// reports the close.
     /// </summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
@@ -119,8 +118,7 @@ internal sealed class SshDirectChannel : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Send a copy of the caller's buffer. If the write is cancelled, the caller may reuse its buffer while a background thread is still
-        // sending the data.
+        // After a cancellation, the caller may reuse its buffer while the background thread is still sending.
         byte[] bytes = buffer.ToArray();
         await Blocking.Run(() => Write(bytes, 0, bytes.Length)).WaitAsync(cancellationToken);
     }
@@ -137,7 +135,7 @@ internal sealed class SshDirectChannel : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
-    /// <summary>Closes the SSH channel, without waiting for the host.</summary>
+    /// <summary>Does not wait for the host.</summary>
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);
@@ -167,8 +165,7 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // Handles the host's confirmation that the SSH channel is open. If the caller has already stopped waiting for the confirmation, the
-    // channel is closed immediately.
+    // If the caller has already stopped waiting for the confirmation, the channel is closed immediately.
     private void OnOpened(object? sender, MessageEventArgs<ChannelOpenConfirmationMessage> e)
     {
         if (e.Message.LocalChannelNumber != _number)
@@ -262,7 +259,7 @@ internal sealed class SshDirectChannel : Stream
         Unsubscribe();
     }
 
-    // Marks the SSH channel as ended, so that no more data is sent or received. Data that was already received can still be read.
+    // Data that was already received can still be read.
     private void End()
     {
         _received.Writer.TryComplete();
@@ -310,8 +307,7 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // Sends a message on the SSH channel, unless the channel's close message was already sent. A message after the close message would make
-    // the host end the whole SSH connection.
+    // A message after the close message would make the host end the whole connection.
     private void Send(Message message)
     {
         try
@@ -329,7 +325,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The SSH connection was lost. This TCP forwarding channel used that connection, so mark the channel as ended.
+            // The SSH connection was lost.
             End();
         }
     }

@@ -8,15 +8,13 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// Opens connections to hosts through SSH jump hosts. EtcdHa connects to a jump host like to any other host. All hosts behind the same jump
-/// host share that one connection.
+/// Connects to hosts through jump hosts. A jump host is connected like any other host, and all hosts behind it share that connection.
 /// </summary>
 internal sealed class SshJumps(ISshConnector hops)
 {
     private const int MaximumPreBannerLength = 1024;
     private static readonly TimeSpan PreBannerTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Opens a route to a host through its jump hosts.</summary>
     /// <returns>The route, which the caller must dispose of; null if the host has no jump host.</returns>
     /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
     public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
@@ -46,12 +44,11 @@ internal sealed class SshJumps(ISshConnector hops)
     }
 
     /// <summary>
-    /// Finds out why a host closed the connection before sending its SSH banner. sshd or TCP wrappers may send the reason as text before
-    /// they disconnect (RFC 4253, 4.2). SSH.NET discards that text, so this method opens a second, plain TCP connection to read it. If sshd
-    /// also closes the second connection before the banner, sshd does not penalize the client for it (PerSourcePenalties).
+    /// Finds out why a host closed the connection before its banner. sshd or TCP wrappers may send the reason as text (RFC 4253, 4.2),
+    /// which SSH.NET discards, so this opens a second, plain connection. sshd does not penalize a connection that it closes itself before
+    /// the banner (PerSourcePenalties).
     /// </summary>
-    /// <returns>The host's text as one line. Returns "no message" if the host sends nothing, or if it sends a normal SSH banner this
-    /// time.</returns>
+    /// <returns>The text as one line; "no message" if the host sends nothing, or a normal banner this time.</returns>
     public async Task<string> ReadPreBannerTextAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -75,8 +72,7 @@ internal sealed class SshJumps(ISshConnector hops)
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
         {
-            // Reading the host's text failed. If the cause is that the caller cancelled, throw. For any other cause, ignore the error and
-            // use the text that was received so far.
+            // Unless the caller cancelled, use the text that was received so far.
             cancellationToken.ThrowIfCancellationRequested();
         }
 

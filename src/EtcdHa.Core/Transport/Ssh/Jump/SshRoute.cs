@@ -12,16 +12,15 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // How long the relay through a jump host keeps forwarding the remaining bytes after one end of the SSH connection has closed.
+    // How long the remaining bytes are forwarded after one end has closed.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;
     private readonly Stream _host;
     private readonly Task _carrying;
 
-    /// <summary>Starts relaying an SSH connection to a target host through a jump host.</summary>
-    /// <param name="hop">The SSH connection to the last jump host before the target. Disposing of this object releases that
-    /// connection.</param>
+    /// <summary>Starts the relay.</summary>
+    /// <param name="hop">The connection to the last jump host. Disposing of the route releases it.</param>
     public SshRoute(ISshTransport hop, Stream host)
     {
         (_hop, _host) = (hop, host);
@@ -41,7 +40,7 @@ internal sealed class SshRoute : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>Closes the tunnel to the target host and releases the connection to the jump host. Never throws.</summary>
+    /// <summary>Never throws.</summary>
     public async ValueTask DisposeAsync()
     {
         Proxy.Dispose();
@@ -55,7 +54,7 @@ internal sealed class SshRoute : IAsyncDisposable
     {
         using NetworkStream client = new(await Proxy.WaitForClientAsync(), ownsSocket: true);
 
-        // Send on a dedicated thread, because a write to the SSH channel blocks while the channel's flow-control window is full.
+        // A dedicated thread, because a write to the channel blocks while its flow-control window is full.
         Task sending = Blocking.Run(() => client.CopyTo(_host));
         await Task.WhenAny(sending, ReceiveAsync());
         await sending.WaitAsync(LingerTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -8,13 +8,11 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// An ssh-agent client that opens one connection per request. The client does not trust the agent. It limits the size of each response, the
-/// number of keys in a response, and the time that it waits for a response.
+/// An ssh-agent client that opens one connection per request. It does not trust the agent, and limits the size, the number of keys and the
+/// time of each response.
 /// </summary>
 /// <param name="path">The path of the agent's Unix socket, or of a Windows named pipe such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
-/// <param name="listTime">The timeout for listing keys. The default is 5 seconds.</param>
-/// <param name="signTime">The timeout for signing. The default is 60 seconds, because an agent may prompt its user for
-/// confirmation.</param>
+/// <param name="signTime">Long by default, because an agent may ask its user for confirmation.</param>
 internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan? signTime = null)
 {
     private const string PipePrefix = @"\\.\pipe\";
@@ -24,21 +22,18 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
 
     public string Path => path;
 
-    /// <summary>Extracts the name of a Windows named pipe from a path. As in OpenSSH, slashes are treated as backslashes.</summary>
-    /// <returns>The pipe name without its prefix; null if the path is a socket.</returns>
+    /// <summary>The name of a Windows pipe without its prefix; null for a socket. As in OpenSSH, slashes count as backslashes.</summary>
     public static string? PipeName(string path)
     {
         string backslashed = path.Replace('/', '\\');
         return backslashed.StartsWith(PipePrefix, StringComparison.OrdinalIgnoreCase) ? backslashed[PipePrefix.Length..] : null;
     }
 
-    /// <summary>Lists the keys and certificates that ssh-agent holds.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: the agent did not respond, or its response is
     /// invalid.</exception>
     public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
         QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
 
-    /// <summary>Asks ssh-agent to sign data with one of its keys.</summary>
     /// <param name="blob">The key or certificate, as the agent listed it.</param>
     /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
     /// <returns>The signature in wire format.</returns>
@@ -125,8 +120,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
     }
 
-    // Connects to the ssh-agent's named pipe, and retries only while the pipe is busy. .NET's own connection timeout is not used, because
-    // .NET would also wait for a pipe that does not exist.
+    // Retries only while the pipe is busy. .NET's own timeout would also wait for a pipe that does not exist.
     private static async Task ConnectAsync(NamedPipeClientStream client, string pipe, CancellationToken cancellationToken)
     {
         while (true)
@@ -148,8 +142,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
     }
 
-    // Checks whether a Windows named pipe exists. File.Exists is not used, because it would connect to the pipe and use up one of the
-    // pipe's instances (dotnet/runtime#69604).
+    // File.Exists would connect to the pipe and use up one of its instances (dotnet/runtime#69604).
     private static bool PipeExists(string pipe)
     {
         const int ErrorFileNotFound = 2;

@@ -14,16 +14,12 @@ internal sealed record SshCandidate(SshHostKey Key, SshCertificate? Certificate,
 /// <summary>Signs data with a private key from a file or an agent.</summary>
 internal abstract class SshSigner
 {
-    /// <summary>Signs an SSH login request with the given key.</summary>
-    /// <returns>The signature in SSH wire format.</returns>
+    /// <summary>Returns the signature of a login request in wire format.</summary>
     /// <exception cref="SshSignerException">The key needs a passphrase, or the agent failed to sign.</exception>
     public abstract byte[] Sign(SshCandidate candidate, byte[] data, string algorithm);
 }
 
-/// <summary>
-/// Signs an SSH login request with a private key from a file. If the key is encrypted, the user is asked for its passphrase only after the
-/// host has accepted the public key.
-/// </summary>
+/// <summary>Signs with a key file. The user is asked for a passphrase only after the host has accepted the public key.</summary>
 internal sealed class SshFileSigner(SshIdentityFile file) : SshSigner
 {
     public override byte[] Sign(SshCandidate candidate, byte[] data, string algorithm) =>
@@ -38,8 +34,7 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
     {
         try
         {
-            // It is safe to wait synchronously for ssh-agent's signature, because SSH.NET calls this method on a thread that is dedicated
-            // to this connection attempt.
+            // Blocking is safe, because SSH.NET calls this method on the connection attempt's dedicated thread.
             return agent.SignAsync(listed.Blob, data, algorithm, cancellationToken).GetAwaiter().GetResult();
         }
         catch (EtcdSshAuthenticationException e)
@@ -50,18 +45,15 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
 }
 
 /// <summary>
-/// Thrown when the host accepts a public key, but the matching private key cannot sign the SSH login request. The caller then retries the
-/// login. For the retry, the caller either decrypts the private key with its passphrase or skips that key.
+/// The host accepts a public key, but its private key cannot sign. The caller decrypts or skips the key, and retries the login.
 /// </summary>
-/// <param name="reason">The error that prevented the signature; null if the only problem is that the key needs a passphrase.</param>
+/// <param name="reason">Null if the key only needs its passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)
     : Exception("The SSH key cannot sign the login request.", reason)
 {
     public SshCandidate Candidate => candidate;
     public EtcdSshAuthenticationException? Reason => reason;
 
-    /// <summary>
-    /// The path of the SSH key file that needs a passphrase; null if signing did not fail because of a missing passphrase.
-    /// </summary>
+    /// <summary>The path of the key file that needs a passphrase; null after any other failure.</summary>
     public string? LockedFile { get; init; }
 }

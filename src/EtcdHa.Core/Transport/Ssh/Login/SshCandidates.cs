@@ -18,9 +18,7 @@ internal sealed class SshCandidates
     /// <summary>The errors that explain why key files or certificates were skipped.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped => _skipped;
 
-    /// <summary>Returns the keys to offer during an SSH login, in the order in which OpenSSH offers them.</summary>
-    /// <param name="identitiesOnly">Whether to skip ssh-agent keys that match no identity file or certificate, like OpenSSH's
-    /// IdentitiesOnly option.</param>
+    /// <param name="identitiesOnly">Whether to skip the agent's keys that match no identity file or certificate.</param>
     public static SshCandidates Order(
         IReadOnlyList<SshIdentityFile> files,
         IReadOnlyList<(string Path, SshCertificate Certificate)> certificates,

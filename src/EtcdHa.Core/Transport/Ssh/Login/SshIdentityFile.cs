@@ -4,25 +4,21 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>
-/// Describes an SSH private key file (an identity file). The description contains the public key and the state of the private key: ready to
-/// sign, in need of a passphrase, or unusable.
-/// </summary>
+/// <summary>A private key file, which can sign, needs a passphrase, or is unusable.</summary>
 internal sealed class SshIdentityFile
 {
     private readonly PrivateKeyFile? _key;
 
-    /// <summary>Creates the description of an SSH key file whose private key has not been loaded.</summary>
+    /// <summary>A file whose private key has not been loaded.</summary>
     public SshIdentityFile(string path, SshHostKey? publicKey) => (Path, PublicKey) = (path, publicKey);
 
-    /// <summary>Creates the description of an SSH key file whose private key has been loaded and can sign.</summary>
     public SshIdentityFile(string path, PrivateKeyFile key)
         : this(path, SshHostKey.FromBlob(key.HostKeyAlgorithms.First(algorithm => !SshCertificate.IsCertificate(algorithm.Name)).Data))
         => _key = key;
 
     public string Path { get; }
 
-    /// <summary>The public key of this SSH key file; null if reading the public key requires the file's passphrase.</summary>
+    /// <summary>Null if reading the public key requires the passphrase.</summary>
     public SshHostKey? PublicKey { get; }
 
     public bool IsEncrypted { get; init; }
@@ -32,7 +28,7 @@ internal sealed class SshIdentityFile
 
     public bool CanSign => _key is not null;
 
-    /// <summary>Signs the data with the private key, and returns the signature in SSH wire format.</summary>
+    /// <summary>Returns the signature in wire format.</summary>
     public byte[] Sign(byte[] data, string algorithm)
     {
         HostAlgorithm signer = _key!.HostKeyAlgorithms.First(candidate => candidate.Name == algorithm);

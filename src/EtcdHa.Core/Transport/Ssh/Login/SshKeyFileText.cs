@@ -12,8 +12,7 @@ internal static class SshKeyFileText
     // The magic string from OpenSSH's PROTOCOL.key, including the trailing NUL.
     private static ReadOnlySpan<byte> OpenSshMagic => "openssh-key-v1\0"u8;
 
-    /// <summary>Checks whether a file is in a format that EtcdHa cannot use as a private key.</summary>
-    /// <returns>The error ID; null if the file may be a supported private key.</returns>
+    /// <summary>The error for a format that EtcdHa cannot use; null if the file may be a supported private key.</summary>
     public static EtcdError? Refusal(ReadOnlySpan<byte> content)
     {
         string start = Encoding.ASCII.GetString(content[..Math.Min(content.Length, 128)]).TrimStart();
@@ -56,8 +55,7 @@ internal static class SshKeyFileText
                 return null;
             }
 
-            // An OpenSSH private key file starts with these fields: cipher name, key derivation function (KDF), KDF options, number of
-            // keys, and the first public key. Skip to the public key.
+            // The cipher name, the key derivation function, its options and the number of keys precede the first public key.
             SshWireReader reader = new(bytes[OpenSshMagic.Length..]);
             return reader.TryReadString(out _) && reader.TryReadString(out _) && reader.TryReadString(out _)
                 && reader.TryReadUInt32(out uint count) && count == 1

@@ -15,9 +15,7 @@ internal static class SshKeyFiles
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>
-    /// Reads an SSH private key file without using a passphrase. For an encrypted key, only the public key is read, if it is available.
-    /// </summary>
+    /// <summary>Uses no passphrase. Of an encrypted key, only the public key is read, if it is available.</summary>
     public static SshIdentityFile Read(string path)
     {
         SshHostKey? named = ReadPublicKey(path + ".pub");
@@ -50,10 +48,7 @@ internal static class SshKeyFiles
         });
     }
 
-    /// <summary>
-    /// Decrypts a private key file with a passphrase. If decryption fails, the result's Problem property is the error
-    /// <c>SshPassphraseIncorrect</c>.
-    /// </summary>
+    /// <summary>If decryption fails, the result's Problem is <c>SshPassphraseIncorrect</c>.</summary>
     public static SshIdentityFile Decrypt(string path, SecureString passphrase) => Open(path, null, content =>
     {
         try
@@ -62,14 +57,12 @@ internal static class SshKeyFiles
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Report any decryption failure as a wrong passphrase. In some key formats, a wrong passphrase cannot be distinguished from a
-            // corrupt file.
+            // In some key formats, a wrong passphrase cannot be distinguished from a corrupt file.
             SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
             return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseIncorrect, path) };
         }
     });
 
-    /// <summary>Reads an OpenSSH certificate file.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileUnreadable</c>, <c>SshCertificateInvalid</c>.</exception>
     public static SshCertificate ReadCertificate(string path) =>
         SshKeyFileText.PublicKey(ReadContent(path, isPrivate: false)) is { } key
@@ -77,8 +70,7 @@ internal static class SshKeyFiles
             ? certificate
             : throw Error(EtcdError.SshCertificateInvalid, path);
 
-    // Reads a private key file, passes its bytes to the given parser, and then zeroes those bytes in memory. A read error is returned in
-    // the result's Problem property instead of being thrown.
+    // Clears the file's bytes after parsing. A read error becomes the result's Problem instead of being thrown.
     private static SshIdentityFile Open(string path, SshHostKey? named, Func<byte[], SshIdentityFile> read)
     {
         byte[] content = [];

@@ -9,12 +9,12 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
-    // The maximum number of prompts for a private key's passphrase. It matches the default of NumberOfPasswordPrompts in ssh_config(5).
+    // The default of NumberOfPasswordPrompts in ssh_config(5).
     private const int MaximumPrompts = 3;
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();
 
-    /// <summary>Reads an SSH private key file. If the key is encrypted and a passphrase was given, the key is also decrypted.</summary>
+    /// <summary>Also decrypts an encrypted key if a passphrase was given.</summary>
     public Task<SshIdentityFile> ReadAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file =>
         {
@@ -26,10 +26,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
                 : file);
         }, cancellationToken);
 
-    /// <summary>
-    /// Prompts for the passphrase of an SSH private key file and decrypts the key. The result is cached, so later calls for the same file
-    /// do not prompt again.
-    /// </summary>
+    /// <summary>Prompts for the passphrase and decrypts the key. Later calls for the same file do not prompt again.</summary>
     /// <returns>The key file. If it could not be decrypted, its Problem is <c>SshPassphraseIncorrect</c> or
     /// <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
@@ -83,7 +80,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 
     private sealed class Entry
     {
-        // This semaphore does not need to be disposed of, because its AvailableWaitHandle property is never used.
+        // Needs no disposal, because its AvailableWaitHandle is never used.
         public SemaphoreSlim Turn { get; } = new(1);
 
         public SshIdentityFile? File { get; set; }

@@ -8,8 +8,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// the password.</summary>
 internal sealed class SshLogin : IDisposable
 {
-    // The maximum number of keys to try in one SSH login. By default, sshd allows 6 authentication attempts (sshd_config(5), MaxAuthTries).
-    // The sixth attempt is reserved for a password.
+    // sshd allows 6 attempts by default (sshd_config(5), MaxAuthTries). The sixth is reserved for a password.
     private const int UsualTries = 5;
 
     private readonly PrivateKeyAuthenticationMethod? _publicKey;
@@ -35,10 +34,10 @@ internal sealed class SshLogin : IDisposable
     /// </summary>
     public AuthenticationMethod[] Methods { get; }
 
-    /// <summary>True if this SSH login has no credentials to try: no key and no password.</summary>
+    /// <summary>Whether there is neither a key nor a password.</summary>
     public bool IsEmpty => _nothing is not null;
 
-    /// <summary>The errors that explain why some private key files or SSH certificates could not be used for this SSH login.</summary>
+    /// <summary>Why some key files or certificates could not be used.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped { get; }
 
     /// <summary>
@@ -53,10 +52,7 @@ internal sealed class SshLogin : IDisposable
     public IReadOnlyList<string> Untried =>
         [.. _keys.GroupBy(key => key.Candidate).Where(o => !o.Any(key => key.IsOffered)).Select(o => o.Key.Description)];
 
-    /// <summary>
-    /// The SSH authentication methods that the host offers, separated by commas. Null if the host did not send them during this login
-    /// attempt.
-    /// </summary>
+    /// <summary>The host's authentication methods, separated by commas; null if it has not sent them in this attempt.</summary>
     public string? Offered => Methods.Select(m => m.AllowedAuthentications).LastOrDefault(offered => offered is not null) is { } names
         ? string.Join(",", names)
         : null;
@@ -68,9 +64,8 @@ internal sealed class SshLogin : IDisposable
         _nothing?.Dispose();
     }
 
-    // Lists the keys to offer for an SSH login, each with a signature algorithm. RSA keys are first offered with SHA-512, which every sshd
-    // since 7.2 accepts. Each offer counts toward sshd's limit on login attempts. RSA keys are therefore offered a second time, with
-    // SHA-256, only if the total number of offers stays within that limit.
+    // RSA keys are first offered with SHA-512, which every sshd since 7.2 accepts. Each offer counts toward sshd's limit on attempts, so
+    // they are offered again with SHA-256 only if the total stays within that limit.
     private static IEnumerable<SshLoginKey> Offers(IReadOnlyList<SshCandidate> candidates, bool allowWeak)
     {
         SshCandidate[] rsa = [.. candidates.Where(candidate => candidate.Key.Type == SshAlgorithms.RsaKey)];

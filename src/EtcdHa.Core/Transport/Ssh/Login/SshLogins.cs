@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// Collects the credentials for logging in to one host over SSH. A login can fail because a private key cannot produce a signature, for
-/// example because the key is encrypted. Before the next login attempt, this class then either decrypts that key or stops offering it.
+/// Collects the credentials for logging in to one host, from this folder's key files, certificates, agent and password. If a key cannot
+/// sign, it is decrypted or left out before the next attempt.
 /// </summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {
@@ -18,8 +18,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     private SshAgent? _agent;
     private EtcdSshAuthenticationException? _agentProblem;
 
-    /// <summary>Collects the keys and the password for the next SSH login attempt.</summary>
-    /// <returns>The available credentials. Finding none is not an error, because a host may require neither a key nor a password.</returns>
+    /// <summary>Finding no credentials is not an error, because a host may require none.</summary>
     public async Task<SshLogin> PrepareAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         List<EtcdSshAuthenticationException> skipped = [];
@@ -28,8 +27,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         {
             SshIdentityFile file = await ring.ReadAsync(path, target.KeyPassphrase, cancellationToken);
 
-            // An SSH login starts by offering the public key to the host. If the public key is available only inside the encrypted private
-            // key file, decrypt that file now.
+            // A login starts by offering the public key. If only the encrypted file has it, decrypt that file now.
             files.Add(file is { CanSign: false, Problem: null, PublicKey: null }
                 ? await ring.UnlockAsync(path, target.KeyPassphrase, cancellationToken)
                 : file);
@@ -54,10 +52,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         return new SshLogin(target, usable, skipped);
     }
 
-    /// <summary>
-    /// Handles a private key that could not sign an SSH login request. An encrypted key file is decrypted for the next login attempt. Any
-    /// other key is excluded from later attempts.
-    /// </summary>
+    /// <summary>Decrypts an encrypted key file for the next attempt. Any other key is left out from now on.</summary>
     public async Task HandleSignerFailureAsync(SshSignerException failure, CancellationToken cancellationToken)
     {
         if (failure.LockedFile is { } path)
@@ -70,8 +65,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         _failed.Add(failure.Reason!);
     }
 
-    // Reads the SSH user certificates for a login. Like ssh, this method also reads the -cert.pub file next to each private key file, even
-    // if the SSH settings do not list that certificate.
+    // Like ssh, also reads the -cert.pub file next to each key file, even if the settings do not list it.
     private List<(string Path, SshCertificate Certificate)> Certificates(List<EtcdSshAuthenticationException> skipped)
     {
         List<(string, SshCertificate)> certificates = [];
@@ -110,7 +104,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             }
             catch (EtcdSshAuthenticationException e) when (path == SshEnvironment.WindowsAgent && e.InnerException is FileNotFoundException)
             {
-                // Do not report a missing ssh-agent as a problem on Windows, where the ssh-agent service is disabled by default.
+                // The ssh-agent service of Windows is disabled by default, so its absence is not a problem.
                 log.Debug($"{target}: no SSH agent is running at {path}");
             }
             catch (EtcdSshAuthenticationException e)

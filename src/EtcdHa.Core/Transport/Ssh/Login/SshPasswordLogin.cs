@@ -32,10 +32,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
 
     public AuthenticationMethod[] Methods => [_password, _keyboard];
 
-    /// <summary>
-    /// The SSH authentication method ("password" or "keyboard-interactive") that the password was sent with; null if it has not been sent
-    /// yet.
-    /// </summary>
+    /// <summary>The method that sent the password, "password" or "keyboard-interactive"; null if it has not been sent.</summary>
     public string? Used { get; private set; }
 
     public void Dispose()
@@ -46,8 +43,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
         SecretText.Zero(_text);
     }
 
-    // Whether the SSH password has already been sent in response to a keyboard-interactive prompt. The password is sent only once, and only
-    // if the server shows a single prompt with hidden input.
+    // Keyboard-interactive sends the password only once, and only to a single prompt with hidden input.
     private bool _isAnswered;
 
     private void Answer(AuthenticationPromptEventArgs e)
@@ -68,9 +64,8 @@ internal sealed partial class SshPasswordLogin : IDisposable
     }
 
     /// <summary>
-    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. If EtcdHa sent
-    /// the password in reply to a prompt for another secret, the host would count a failed login. The check looks only for English words,
-    /// because sshd's prompts are in English.
+    /// The password in reply to a prompt for another secret, such as a one-time code, would count as a failed login. English words are
+    /// enough, because sshd's prompts are in English.
     /// </summary>
     internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);

@@ -8,49 +8,37 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal static class SshAlgorithms
 {
-    // The following lists contain the SSH algorithms that EtcdHa treats as weak. RFC 9142 classifies SHA-1 key exchange as weak. The
-    // release notes of OpenSSH 7.6 to 8.8 classify CBC, 3DES and SHA-1 signatures as weak. Diffie-Hellman group 1 is weak because it has
-    // only 1024 bits.
+    // The weak algorithms: SHA-1 key exchange (RFC 9142); CBC, 3DES and SHA-1 signatures (release notes of OpenSSH 7.6 to 8.8); and
+    // Diffie-Hellman group 1, which has only 1024 bits.
     private static readonly string[] KeyExchanges =
         ["diffie-hellman-group-exchange-sha1", "diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"];
 
     private static readonly string[] Ciphers = ["aes128-cbc", "aes192-cbc", "aes256-cbc", "3des-cbc"];
 
-    // The SSH MAC algorithms that EtcdHa treats as weak: those based on SHA-1 or MD5. Current SSH.NET versions no longer include the oldest
-    // of them.
+    // Weak because of SHA-1 or MD5. Current SSH.NET versions no longer include the oldest of them.
     private static readonly string[] Macs = ["hmac-sha1", "hmac-sha1-etm@openssh.com", "hmac-sha1-96", "hmac-md5", "hmac-md5-96"];
 
-    /// <summary>
-    /// The SSH name of the RSA signature algorithm that uses SHA-1. By default, EtcdHa uses the SHA-2 variants instead, both for host keys
-    /// and for logins.
-    /// </summary>
+    /// <summary>By default, EtcdHa uses the SHA-2 variants instead, both for host keys and for logins.</summary>
     public const string RsaSha1 = "ssh-rsa";
 
     public const string RsaSha256 = "rsa-sha2-256";
     public const string RsaSha512 = "rsa-sha2-512";
 
-    /// <summary>The SSH key type name of RSA keys. The name is the same whether the key signs with SHA-1 or SHA-2.</summary>
+    /// <summary>The type of an RSA key, whether it signs with SHA-1 or SHA-2.</summary>
     public const string RsaKey = "ssh-rsa";
 
-    /// <summary>
-    /// The suffix of SSH certificate algorithm names. For example, the certificate algorithm for ssh-ed25519 keys is
-    /// ssh-ed25519-cert-v01@openssh.com.
-    /// </summary>
+    /// <summary>As in ssh-ed25519-cert-v01@openssh.com.</summary>
     public const string CertificateSuffix = "-cert-v01@openssh.com";
 
-    // The SSH ciphers to offer first. They are preferred because they use authenticated encryption, which needs no separate MAC algorithm.
-    // AES-GCM comes first, because it runs on the processor's AES instructions. SSH.NET implements ChaCha20 in managed code.
+    // Authenticated encryption needs no separate MAC. AES-GCM comes first because it uses the processor's AES instructions, whereas SSH.NET
+    // implements ChaCha20 in managed code.
     private static readonly string[] PreferredCiphers =
         ["aes256-gcm@openssh.com", "aes128-gcm@openssh.com", "chacha20-poly1305@openssh.com"];
 
     private static readonly string[] PreferredMacs = ["hmac-sha2-256-etm@openssh.com", "hmac-sha2-512-etm@openssh.com"];
 
-    /// <summary>
-    /// Sets which algorithms an SSH connection offers to the host, and in which order. The preferred algorithms are offered first.
-    /// </summary>
-    /// <param name="knownTypes">The host key types that known_hosts lists for the host. As in OpenSSH, these types are offered
-    /// first.</param>
-    /// <param name="allowWeak">If true, weak algorithms are offered last. If false, weak algorithms are not offered.</param>
+    /// <param name="knownTypes">The host key types in known_hosts. As in OpenSSH, they are offered first.</param>
+    /// <param name="allowWeak">Whether weak algorithms are offered last instead of not at all.</param>
     public static void Configure(ConnectionInfo connection, IReadOnlySet<string> knownTypes, bool allowWeak)
     {
         RemoveOrDemote(connection.KeyExchangeAlgorithms, KeyExchanges, allowWeak);
@@ -59,29 +47,26 @@ internal static class SshAlgorithms
         Prefer(connection.Encryptions, PreferredCiphers);
         Prefer(connection.HmacAlgorithms, PreferredMacs);
 
-        // Remove SSH.NET's built-in algorithms for SSH host certificates, because they are unsafe. They check a certificate's signature and
-        // dates, but not whether the certificate's CA is trusted for this host. See HostCertificateOffer.
+        // SSH.NET's own certificate algorithms are unsafe: they check the signature and the dates, but not whether the CA is trusted for
+        // this host. See HostCertificateOffer.
         IEnumerable<string> certificates = connection.HostKeyAlgorithms.Keys.Where(HostKeys.SshCertificate.IsCertificate);
         RemoveOrDemote(connection.HostKeyAlgorithms, certificates, allowWeak: false);
         RemoveOrDemote(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);
         Prefer(connection.HostKeyAlgorithms, [.. connection.HostKeyAlgorithms.Keys.Where(name => knownTypes.Contains(KeyType(name)))]);
     }
 
-    /// <summary>Makes an SSH connection offer only the host key algorithms in <paramref name="names"/>.</summary>
+    /// <summary>Offers only these host key algorithms.</summary>
     public static void OfferHostKeys(ConnectionInfo connection, string[] names) =>
         RemoveOrDemote(connection.HostKeyAlgorithms, connection.HostKeyAlgorithms.Keys.Except(names), allowWeak: false);
 
-    /// <summary>Returns a comma-separated list of the algorithms that an SSH connection has negotiated.</summary>
     public static string Negotiated(ConnectionInfo connection) => string.Join(", ", Named(connection, name => name.Length > 0));
 
-    /// <summary>Lists the weak algorithms that an SSH connection has negotiated.</summary>
-    /// <returns>The category (such as key exchange) and the name of each weak algorithm; empty if there is none.</returns>
+    /// <summary>The category (such as key exchange) and name of each weak algorithm that was negotiated; empty if there is none.</summary>
     public static IReadOnlyList<string> WeakOf(ConnectionInfo connection) =>
         [.. Named(connection, name => KeyExchanges.Contains(name) || Ciphers.Contains(name) || Macs.Contains(name) || name == RsaSha1)];
 
     /// <summary>
-    /// Lists the algorithms that the SSH client offered, after the client and the host failed to agree on one. Only the category that the
-    /// error message names is listed, such as key exchange or encryption.
+    /// After a failed negotiation, lists what the client offered in the category that the error names, such as key exchange.
     /// </summary>
     /// <param name="message">SSH.NET's error message, such as <c>No matching host key algorithm (server offers …)</c>.</param>
     public static string Offered(ConnectionInfo connection, string message) => string.Join(",",

@@ -4,16 +4,10 @@ using Renci.SshNet.Messages.Connection;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>
-/// Wraps an SSH.NET remote command, and prevents the SSH client from sending anything on the command's channel after SSH_MSG_CHANNEL_CLOSE.
-/// sshd frees a channel when it receives that close message. If data, an EOF or a signal arrives later, sshd either ends the whole
-/// connection or applies the late message to a new channel with the same number.
-/// </summary>
-/// <remarks>
-/// SSH.NET alone can send such a late message because of a race condition. It checks that the channel is open and then sends, but another
-/// thread can close the channel between the check and the send. SSH.NET closes a channel when the host closes it or when the command is
-/// disposed. In both cases, this class first waits for any send in progress to finish, and then blocks all further sends.
-/// </remarks>
+/// <summary>Keeps an SSH.NET command from sending anything after SSH_MSG_CHANNEL_CLOSE. sshd has then freed the channel, so late data, an
+/// EOF or a signal would end the whole connection, or apply to a new channel with the same number.</summary>
+/// <remarks>SSH.NET has a race: it checks that the channel is open and then sends, but the host's close or a Dispose can come in between.
+/// In both cases, this class waits for a send in progress and blocks all further ones.</remarks>
 internal sealed class SshChannelGuard : IDisposable
 {
     // SSH.NET buffers a command's output without a limit. Receiving pauses while this many bytes are unread.
@@ -28,15 +22,10 @@ internal sealed class SshChannelGuard : IDisposable
     private long _unread;
     private bool _isClosed;
 
-    /// <summary>
-    /// Creates an SSH.NET remote command, and monitors the command's SSH channel so that nothing is sent on the channel after it has
-    /// closed.
-    /// </summary>
     /// <exception cref="SshConnectionException">The SSH client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
-        // Subscribe to the SSH session's channel events before creating the remote command. This order makes the event handlers of this
-        // class run before the handlers that SSH.NET registers for the command.
+        // Subscribe before creating the command, so that these handlers run before those of SSH.NET.
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;
@@ -48,12 +37,10 @@ internal sealed class SshChannelGuard : IDisposable
 
     public SshCommand Command { get; }
 
-    /// <summary>A task that completes when the remote host has closed the SSH channel.</summary>
     public Task ClosedByHost => _closedByHost.Task;
 
-    /// <summary>Runs an action that sends a message on the SSH channel. Does nothing if the channel is closed.</summary>
-    /// <param name="send">The action. It must not wait for a reply from the host. That could deadlock, because the thread that receives
-    /// replies may be waiting for this action.</param>
+    /// <summary>Does nothing if the channel is closed.</summary>
+    /// <param name="send">Must not wait for a reply from the host, because the thread that receives replies may be waiting for it.</param>
     public void Send(Action send)
     {
         lock (_sending)
@@ -65,15 +52,11 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>
-    /// Writes data to the remote command's standard input. Blocks while the SSH channel's flow control window is full. If the channel
-    /// closes, the unsent data is discarded.
-    /// </summary>
-    /// <returns>False if data was discarded.</returns>
+    /// <summary>Blocks while the flow-control window is full. If the channel closes, discards the rest and returns false.</summary>
     public bool Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // Wait until the SSH flow control window has room for the data, and only then take the lock that guards sending. If the window were
-        // full, SSH.NET would block while that lock is held, and the SSH channel could not be closed in the meantime.
+        // Wait for room in the window before taking the send lock. Otherwise SSH.NET would block under that lock, and the channel could not
+        // be closed.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));
@@ -93,7 +76,7 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Stops all sending on the SSH channel. If a message is being sent right now, waits for that message first.</summary>
+    /// <summary>First waits for a message that is being sent.</summary>
     public void StopSending()
     {
         lock (_sending)
@@ -106,7 +89,6 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Closes the SSH channel, and disposes of the SSH.NET remote command that uses it.</summary>
     public void Dispose()
     {
         StopSending();

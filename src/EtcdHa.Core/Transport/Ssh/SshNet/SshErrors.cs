@@ -16,10 +16,9 @@ internal static class SshErrors
     // sshd's disconnect message (auth.c, auth_maxtries_exceeded).
     private const string TooManyTries = "Too many authentication failures";
 
-    /// <summary>Converts an exception from a failed SSH connection attempt into an error for the operator.</summary>
     /// <param name="login">The credentials that were tried; null if the connection was not meant to log in.</param>
-    /// <param name="connection">SSH.NET's connection info, which shows the offered algorithms and how far the handshake got.</param>
-    /// <param name="jumps">The helper that opens a second connection to find out why the host closed the first connection.</param>
+    /// <param name="connection">Shows the offered algorithms and how far the handshake got.</param>
+    /// <param name="jumps">Opens a second connection to find out why the host closed the first.</param>
     public static async Task<Exception> ConnectingAsync(
         Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
         CancellationToken cancellationToken)
@@ -60,8 +59,7 @@ internal static class SshErrors
     private static bool IsCryptographyFailure(Exception cause) => cause is PlatformNotSupportedException or CryptographicException
         || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
-    // Creates the error for a host that closed the SSH connection. If sshd sent "Not allowed at this time", the error is SshRateLimited,
-    // because sshd sends that text to clients that its PerSourcePenalties setting blocks (sshd.c).
+    // sshd sends "Not allowed at this time" to the clients that PerSourcePenalties blocks (sshd.c).
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string serverText)
     {
         EtcdError id = serverText.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
@@ -78,10 +76,7 @@ internal static class SshErrors
     public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
         new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString() };
 
-    /// <summary>
-    /// Creates the error for a failed SSH port forwarding: the SSH server either refused to forward the TCP connection, or could not reach
-    /// the destination.
-    /// </summary>
+    /// <summary>The server refused to forward a TCP connection, or could not reach its destination.</summary>
     public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)
     {
         EtcdError id = cause.Reason switch
@@ -105,8 +100,8 @@ internal static class SshErrors
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
-        // Extract the authentication methods that the host offers from SSH.NET's error message. The message lists them in parentheses, as
-        // in "Permission denied (publickey)". The list may be incomplete, because some messages name only the method that was tried.
+        // SSH.NET's message lists the host's methods in parentheses, as in "Permission denied (publickey)". The list may be incomplete,
+        // because some messages name only the method that was tried.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
         string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
@@ -131,15 +126,13 @@ internal static class SshErrors
 
     private static string Skipped(SshLogin? login) => string.Concat((login?.Skipped ?? []).Select(reason => " " + reason.Message));
 
-    /// <summary>Formats <c>host:port</c>, with an IPv6 address in brackets.</summary>
     private static string EndPoint(string host, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
 
     private static string EndPoint(ResolvedSshTarget target) => EndPoint(target.HostName, target.Port);
 
     /// <summary>
-    /// Makes text from an SSH server, a file or an SSH agent safe to show in a message. The result is a single line of at most 300
-    /// characters, without control characters.
+    /// Makes text from a server, a file or an agent safe for a message: one line of at most 300 characters, without control characters.
     /// </summary>
     public static string Sanitize(string message) =>
         new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');

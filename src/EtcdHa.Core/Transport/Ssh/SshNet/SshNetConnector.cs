@@ -13,18 +13,16 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {
-    // How long to wait for an SSH channel to close. The wait is short because a cmdlet must return within 2 seconds after Ctrl+C.
+    // Short, because a cmdlet must return within 2 seconds of Ctrl+C.
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
-    /// <summary>Creates a connector that opens SSH connections with SSH.NET.</summary>
-    /// <param name="hops">The connector that opens and shares the connections to jump hosts. If null, this instance opens those connections
-    /// itself, and closes each one when it is no longer in use.</param>
-    /// <param name="prompt">Asks the user for the passphrases of private keys. Each passphrase is requested once and reused for all hosts.
-    /// Null if the user cannot be prompted.</param>
+    /// <param name="hops">Opens and shares the connections to jump hosts. If null, this instance opens them, and closes each when it is
+    /// unused.</param>
+    /// <param name="prompt">Asks for each key's passphrase once for all hosts; null if the user cannot be prompted.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
         _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).CreateConnector(_ => this));
@@ -32,7 +30,7 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock for the timeout that applies while the SSH channel of a canceled remote command is closing.</summary>
+    /// <summary>Times the closing of a canceled command's channel.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Opens an SSH connection to a host and logs in.</summary>
@@ -67,8 +65,7 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the SSH login request. If the key is encrypted, decrypt it; if it is not, stop offering it
-                // to the host. Then retry the login. The number of retries is limited, because each retry is caused by a different key.
+                // The loop ends, because each retry is caused by a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -154,15 +151,12 @@ internal sealed class SshNetConnector : ISshConnector
 
         public HostKeyVerifier Verifier { get; }
 
-        /// <summary>
-        /// The SSH algorithms that were offered and negotiated. Unlike <c>SshClient.ConnectionInfo</c>, this property can still be read
-        /// after the client is disposed of.
-        /// </summary>
+        /// <summary>Unlike <c>SshClient.ConnectionInfo</c>, this can still be read after the client is disposed of.</summary>
         public ConnectionInfo Connection { get; }
 
         public SshClient Client { get; }
 
-        /// <summary>Abandons a failed or unfinished SSH connection attempt, and releases its resources in the background.</summary>
+        /// <summary>Releases the attempt's resources in the background.</summary>
         public void Abandon(Task connected)
         {
             Verifier.Close();

@@ -17,15 +17,13 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
 
     private Task _allEnded = Task.CompletedTask;
 
-    /// <summary>Runs the remote command and waits for its result.</summary>
-    /// <param name="cancellationToken">Stops waiting for the command. The caller must then call <see cref="TerminateAsync"/> to stop the
-    /// command itself.</param>
+    /// <param name="cancellationToken">Only stops the wait. The caller must then call <see cref="TerminateAsync"/>.</param>
     public async Task<SshExecResult> RunAsync(CancellationToken cancellationToken)
     {
         SshCommand command = channel.Command;
 
-        // Start the command on its own thread, because opening the SSH channel blocks until the host responds. The outer task completes
-        // when the channel is open, and the inner task when the command ends.
+        // Opening the channel blocks until the host responds. The outer task completes when the channel is open, and the inner one when the
+        // command ends.
         Task<Task> opened = Blocking.Run(() => command.ExecuteAsync(CancellationToken.None));
         _allEnded = opened;
         Task ended = await opened.WaitAsync(cancellationToken);
@@ -33,13 +31,11 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
         Task written = Blocking.Run(Write);
 
-        // Stop sending input when the remote command ends. If the connection was lost and sending were not stopped, the task that writes
-        // the input could wait forever for the host to accept more data.
+        // After a lost connection, the writer could otherwise wait forever for the host to accept more data.
         Blocking.CleanUpAfter(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
-        // Wait for the command and for the two tasks that read its output, but stop as soon as one of them fails. Do not wait for the task
-        // that writes the command's input, because it may be blocked waiting for more input.
+        // Stop at the first failure. Do not wait for the writer, which may be blocked waiting for more input.
         List<Task> running = [ended, output, errorOutput];
         while (running.Count > 0)
         {
@@ -65,7 +61,6 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         channel.Dispose();
     });
 
-    /// <summary>Disposes of the SSH channel in the background, without waiting for the host to respond.</summary>
     public void DisposeInBackground() => Blocking.CleanUpAfter(_allEnded, () => SshNetTransport.DisposeQuietly(channel));
 
     private void Read(Stream stream, bool isError)
@@ -95,13 +90,12 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
                 }
             }
 
-            // Dispose of the command's input stream, which sends EOF to the remote command.
+            // Disposing of the stream sends EOF.
             channel.Send(input.Dispose);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Ignore errors while writing the command's input: a command may exit without reading all of it. The exit status shows whether
-            // the command succeeded.
+            // A command may exit without reading all its input. The exit status shows whether it succeeded.
         }
     }
 }

@@ -6,10 +6,9 @@ using Renci.SshNet.Messages;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Gives access to non-public APIs of the SSH.NET library. EtcdHa needs these APIs to implement <see cref="SshChannelGuard"/> and to
-/// forward TCP connections. SSH.NET's public forwarding API is not used, for three reasons. It opens a local port that every local user can
-/// connect to. It blocks a thread pool thread. It does not report why the host refused a connection. The non-public APIs cannot change
-/// unexpectedly, because EtcdHa ships with a fixed, tested version of SSH.NET.
+/// The non-public APIs of SSH.NET that <see cref="SshChannelGuard"/> and TCP forwarding need. They cannot change unexpectedly, because
+/// EtcdHa ships a fixed, tested version. The public forwarding API opens a port to every local user, blocks a pool thread, and does not
+/// report why the host refused a connection.
 /// </summary>
 internal static class SshNetInternals
 {
@@ -25,21 +24,13 @@ internal static class SshNetInternals
         ChannelField.FieldType.GetInterface("IChannel")?.GetProperty("LocalChannelNumber")
         ?? throw new MissingMemberException("IChannel", "LocalChannelNumber");
 
-    /// <summary>
-    /// Returns the client-side number of the SSH channel on which a command runs. SSH messages from the host identify the channel by this
-    /// number.
-    /// </summary>
+    /// <summary>The client-side number, by which the host's messages identify the channel.</summary>
     public static uint ChannelNumberOf(SshCommand command) => (uint)ChannelNumberProperty.GetValue(ChannelField.GetValue(command))!;
 
-    /// <summary>
-    /// Returns the internal session object of an SSH.NET client. The session raises an event for each SSH message that it receives.
-    /// </summary>
-    /// <returns>The session; null if the client is not connected.</returns>
+    /// <summary>The session raises an event for each message that it receives. Null if the client is not connected.</summary>
     public static Session? SessionOf(BaseClient client) => (Session?)SessionProperty.GetValue(client);
 
-    /// <summary>
-    /// Sends an SSH protocol message to the host. The call blocks during an SSH key exchange, and while the host accepts no more data.
-    /// </summary>
+    /// <summary>Blocks during a key exchange, and while the host accepts no more data.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "SendMessage")]
     public static extern void SendMessage(Session session, Message message);
 }

@@ -16,15 +16,14 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     /// <summary>The maximum number of concurrent commands. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
     public const int MaximumCommands = 8;
 
-    // The maximum number of retries when sshd refuses a new session although no other command is running on the connection. A retry can
-    // succeed, because a session that has just finished may still count toward sshd's session limit for a moment.
+    // The retries when sshd refuses a session although no other command is running. A session that has just finished may still count toward
+    // its limit.
     private const int MaximumRefusalsAlone = 8;
 
     // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
-    // How long to wait for a cancelled remote command to close its SSH channel. A cmdlet must end within 2 seconds of Ctrl+C, so this
-    // timeout plus SignalTimeoutMilliseconds must stay below 2 seconds.
+    // A cmdlet must end within 2 seconds of Ctrl+C, so this timeout plus SignalTimeoutMilliseconds must stay below that.
     private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
     private const int SignalTimeoutMilliseconds = 400;
@@ -65,9 +64,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                     _channels.Release();
                 }
 
-                // sshd refused to open another session on this connection. Keep retrying as long as other commands are running on the
-                // connection, because a session becomes free when one of them ends. If no other command is running, give up after a few
-                // retries.
+                // sshd refused another session. Keep retrying while other commands are running, because each frees a session when it ends.
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
@@ -134,7 +131,6 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         await disposed.WaitAsync(DisposeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Disposes of an SSH.NET object and ignores any error.</summary>
     internal static void DisposeQuietly(IDisposable disposable)
     {
         try
@@ -143,7 +139,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Ignore the error, because the SSH server may already have closed the connection.
+            // The server may already have closed the connection.
             Debug.WriteLine(e);
         }
     }

@@ -34,24 +34,19 @@ internal sealed record ResolvedSshTarget(
     public bool HashKnownHosts { get; init; }
 
     /// <summary>
-    /// The OpenSSH user certificate files that are configured explicitly and exist on disk. The list does not include certificates that are
-    /// found automatically next to a key (<c>&lt;identity file&gt;-cert.pub</c>).
+    /// The configured user certificates that exist on disk, without those found next to a key (<c>&lt;identity file&gt;-cert.pub</c>).
     /// </summary>
     public IReadOnlyList<string> CertificateFiles { get; init; } = [];
 
     /// <summary>
-    /// Whether a key in the SSH agent is tried only if it matches a configured identity file or user certificate (ssh_config(5),
-    /// IdentitiesOnly).
+    /// Whether a key in the agent is tried only if it matches an identity file or certificate (ssh_config(5), IdentitiesOnly).
     /// </summary>
     public bool IdentitiesOnly { get; init; }
 
     /// <summary>The path of the SSH agent's socket or pipe; null for no agent.</summary>
     public string? IdentityAgent { get; init; }
 
-    /// <summary>
-    /// The jump hosts, in connection order; empty for a direct connection. The list is flat: each entry has its own SSH settings, but no
-    /// jump hosts of its own.
-    /// </summary>
+    /// <summary>In connection order; empty for a direct connection. The list is flat: no entry has jump hosts of its own.</summary>
     public IReadOnlyList<ResolvedSshTarget> JumpHosts { get; init; } = [];
 
     /// <summary>The time limit for one remote command. If null, each command has its own default time limit.</summary>
@@ -73,17 +68,13 @@ internal sealed record ResolvedSshTarget(
     /// </summary>
     public string ToPath() => JumpHosts.Count == 0 ? ToString() : $"{this} through {string.Join(", ", JumpHosts)}";
 
-    /// <summary>
-    /// The name under which the host is looked up in known_hosts. If HostKeyAlias is set, the name is that alias without a port, as in
-    /// OpenSSH.
-    /// </summary>
+    /// <summary>As in OpenSSH, a HostKeyAlias is looked up without a port.</summary>
     internal KnownHostsName KnownHostsName => HostKeyAlias is null
         ? HostKeys.KnownHostsName.Of(HostName, Port)
         : HostKeys.KnownHostsName.OfAlias(HostKeyAlias);
 
     /// <summary>
-    /// The interval between keep-alive messages on an idle SSH connection; zero disables the messages. The default of 15 seconds is short
-    /// enough to keep a NAT router from dropping the connection.
+    /// Zero disables keep-alive messages. The default is short enough to keep a NAT router from dropping an idle connection.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(15);
 

@@ -3,13 +3,11 @@ namespace EtcdHa.Core.Transport.Ssh.Target;
 /// <summary>Tracks the hosts in a chain of jump hosts, to detect loops and overlong chains.</summary>
 internal sealed class SshJumpPath(params string[] hosts)
 {
-    // The maximum length of a chain of jump hosts, far above any real chain. Each jump host needs its own connection.
+    // Far above any real chain. Each jump host needs its own connection.
     private const int MaximumHosts = 16;
 
-    /// <summary>Appends a host to this chain of jump hosts.</summary>
-    /// <param name="subject">The member or SSH target that uses this jump host. If this method throws, the value is stored in the
-    /// exception's Subject property.</param>
-    /// <returns>A new chain that ends with the host. The original chain is not changed.</returns>
+    /// <summary>Returns a new chain that ends with the host.</summary>
+    /// <param name="subject">The member or SSH target that uses this jump host, for an exception's Subject.</param>
     /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already in the chain. <c>SshJumpHostsTooMany</c>: the
     /// chain is too long.</exception>
     public SshJumpPath Append(ResolvedSshTarget target, object subject)

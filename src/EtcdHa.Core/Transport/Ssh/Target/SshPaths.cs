@@ -13,7 +13,6 @@ internal sealed class SshPaths(SshEnvironment environment)
     // The defaults for IdentityFile in ssh_config(5), except DSA and hardware keys, which SSH.NET cannot use.
     private static readonly string[] DefaultIdentityFiles = ["id_ed25519", "id_ecdsa", "id_rsa"];
 
-    /// <summary>Returns the paths of the private key files to try for an SSH login.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>: an explicitly named file does not exist.</exception>
     public string[] IdentityFiles(IReadOnlyList<string>? named, SshConfigDefaults config)
     {
@@ -22,21 +21,19 @@ internal sealed class SshPaths(SshEnvironment environment)
             return Existing(named, EtcdError.SshIdentityFileMissing);
         }
 
-        // If an identity file from ssh_config or from the default list does not exist, skip it, as OpenSSH does. Do not skip it if the
-        // matching .pub file exists, because ssh-agent may hold the private key.
+        // Skip a missing file, as OpenSSH does, unless its .pub file exists: the agent may hold the private key.
         IEnumerable<string> files = config.IdentityFiles
             ?? DefaultIdentityFiles.Select(name => Path.Combine(environment.HomeDirectory, ".ssh", name));
         return [.. files.Where(file => environment.FileExists(file) || environment.FileExists(file + ".pub"))];
     }
 
-    /// <summary>Returns the paths of the OpenSSH user certificate files to try for an SSH login.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshCertificateFileMissing</c>: an explicitly named file does not
     /// exist.</exception>
     public string[] CertificateFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? Existing(named, EtcdError.SshCertificateFileMissing)
             : [.. config.CertificateFiles.Where(environment.FileExists)];
 
-    /// <summary>Returns the paths of the known_hosts files. The files do not have to exist.</summary>
+    /// <summary>The files do not have to exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? [.. named.Select(Expand)] :
         [
@@ -44,12 +41,9 @@ internal sealed class SshPaths(SshEnvironment environment)
             .. config.HostKeyFiles("GlobalKnownHostsFile") ?? [environment.SystemKnownHostsFile],
         ];
 
-    /// <summary>Determines which ssh-agent to use for an SSH login.</summary>
-    /// <param name="named">The IdentityAgent setting of the SSH target or topology; null if it is not set. The value can be the path of the
-    /// agent's socket, or <c>none</c> to disable the agent. It can also name an environment variable that contains the path, either as
-    /// <c>SSH_AUTH_SOCK</c> or in the form <c>$NAME</c>.</param>
-    /// <returns>The path of the ssh-agent socket or pipe; null if the agent is disabled or the named environment variable is not
-    /// set.</returns>
+    /// <summary>Returns the path of the agent's socket or pipe; null if the agent is disabled or its variable is not set.</summary>
+    /// <param name="named">The IdentityAgent of the SSH target or topology: a path, <c>none</c>, <c>SSH_AUTH_SOCK</c> or <c>$NAME</c>; null
+    /// if it is not set.</param>
     public string? Agent(string? named, SshConfigDefaults config)
     {
         string? agent = named ?? config.IdentityAgent;

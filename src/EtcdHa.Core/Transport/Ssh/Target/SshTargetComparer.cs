@@ -3,9 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// Determines whether two SSH targets can share a connection. They can if they have the same user, host, jump hosts, host key verification
-/// and login settings; their timeouts may differ. Secrets such as passwords are compared by object reference, so a caller that passes a
-/// different secret object has to log in again. Lists are compared by content.
+/// Decides whether two SSH targets can share a connection. Their timeouts may differ. Secrets are compared by reference, so a caller with
+/// another secret object has to log in again.
 /// </summary>
 internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
 {

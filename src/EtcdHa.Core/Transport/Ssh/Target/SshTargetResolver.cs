@@ -15,17 +15,14 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private readonly SshPaths _paths = new(environment);
 
-    /// <summary>Returns the effective SSH settings for connecting to a member's host.</summary>
-    /// <param name="member">The member. If the member has no SSH target, the connection goes to the member's IP address.</param>
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c> or <c>SshCertificateFileMissing</c>: a private key
-    /// file or an SSH certificate file does not exist.</exception>
+    /// <param name="member">Without an SSH target, the connection goes to its IP address.</param>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>.
     /// <c>SshFingerprintInvalid</c>: the host key policy is Pinned, and the host key fingerprint is missing or does not have the form
     /// <c>SHA256:…</c>. <c>SshJumpHostLoop</c>, <c>SshJumpHostNested</c> or <c>SshJumpHostsTooMany</c>: the chain of jump hosts is
     /// invalid.</exception>
-    /// <exception cref="EtcdSshConfigException">The ssh_config file that the user specified is missing, or an ssh_config file is
-    /// unreadable, is malformed or uses an unsupported feature. The error ID is <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>,
-    /// <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c> or
+    /// <exception cref="EtcdSshConfigException"><c>SshConfigMissing</c> (only for a file that the user specified),
+    /// <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>,
     /// <c>SshConfigUnsupported</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTargetOrDefault(), topology.Ssh, member);
@@ -45,14 +42,13 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // If the cmdlet was given a credential (a user name and a password), log in with the credential's user name. That name overrides
-        // the user name in the SSH settings. However, ignore the credential if the host's SSH target has its own password.
+        // The user name of the cmdlet's credential overrides the settings, unless the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
         SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, hops is not null, _paths.Expand);
 
-        // If the SSH target has a host key fingerprint but no host key policy, use the policy Pinned, which accepts only that key.
+        // A fingerprint without a policy implies Pinned.
         EtcdHostKeyPolicy policy = own.HostKeyPolicy
             ?? (own.HostKeyFingerprint is not null ? EtcdHostKeyPolicy.Pinned
                 : shared.HostKeyPolicy ?? config.HostKeyPolicy ?? EtcdHostKeyPolicy.Strict);

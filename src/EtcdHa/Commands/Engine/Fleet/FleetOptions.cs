@@ -7,7 +7,6 @@ namespace EtcdHa.Commands;
 /// <param name="StopsOnError">Whether PowerShell ends the cmdlet at its first error, as with -ErrorAction Stop.</param>
 internal sealed record FleetOptions(int ThrottleLimit, int FailureLimit, bool ChangesClusters, bool StopsOnError)
 {
-    /// <summary>The default value of -ClusterThrottleLimit.</summary>
     public const int DefaultThrottleLimit = 10;
 
     /// <summary>Combines a cmdlet's parameters with the session's preferences. Call this method on the pipeline thread.</summary>

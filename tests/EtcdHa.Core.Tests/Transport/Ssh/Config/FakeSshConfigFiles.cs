@@ -2,7 +2,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Config;
 
-/// <summary>ssh_config files that are only texts; a pattern with * finds those that begin as it does.</summary>
+/// <summary>In-memory ssh_config files, by path.</summary>
 internal sealed class FakeSshConfigFiles : Dictionary<string, string>, ISshConfigFiles
 {
     public string? Read(string path, bool isUsers) => GetValueOrDefault(path);

@@ -4,7 +4,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Config;
 
-/// <summary>The reader against ssh itself: <c>ssh -G</c> on the same file.</summary>
+/// <summary>Compares the reader with the output of <c>ssh -G</c> for the same file.</summary>
 [Integration]
 public sealed class SshConfigOpenSshTests : IDisposable
 {
@@ -111,7 +111,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(expected["hostname"].Single(), config.HostName);
         Assert.Equal(expected["user"].Single(), config.First("User")?.Text ?? Environment.UserName);
         Assert.Equal(expected["port"].Single(), config.First("Port")?.Text ?? "22");
-        // Of several hops ssh shows all but the last as they were written.
+        // With several hops, ssh prints all but the last one as they were written.
         string jump = expected["proxyjump"].SingleOrDefault() ?? "";
         Assert.Equal(jump.Contains("://", StringComparison.Ordinal) ? string.Join(',', SshConfigJump.Parse(jump)!.Select(Shown)) : jump, string.Join(',', Hops(config).Select(Shown)));
         Assert.Equal(

@@ -185,7 +185,7 @@ public sealed class SshConnectionPoolTests
 
     public static TheoryData<string> Differences() => [.. typeof(ResolvedSshTarget).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.CanWrite).Select(p => p.Name)];
 
-    // A property that is new is decided about here, and by that in the comparer.
+    // A new property of ResolvedSshTarget fails this test until it is handled here and in SshTargetComparer.
     [Theory]
     [MemberData(nameof(Differences))]
     public void Every_setting_by_which_a_connection_is_made_tells_it_from_others(string property)

@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>Real sshd that present host certificates; ssh itself is asked about each, too.</summary>
+/// <summary>Connects to a real sshd that presents a host certificate, and compares the verdict with that of ssh.</summary>
 [Integration]
 public sealed class HostCertificateConnectTests
 {

@@ -10,7 +10,7 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>Host certificates made by ssh-keygen: how they are read, and which of them count.</summary>
+/// <summary>Parsing and validating host certificates from ssh-keygen.</summary>
 [Integration]
 public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {

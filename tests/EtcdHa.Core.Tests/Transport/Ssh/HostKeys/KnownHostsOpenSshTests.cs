@@ -8,7 +8,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>known_hosts as OpenSSH itself reads it: ssh-keygen tells which lines are found, ssh what it makes of a key.</summary>
+/// <summary>Compares known_hosts handling with OpenSSH: ssh-keygen lists the matching lines, and ssh gives the verdict for a key.</summary>
 [Integration]
 public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
@@ -91,7 +91,7 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
             return theirs.SequenceEqual(ours).Label($"{name}: ssh-keygen finds {string.Join(',', theirs)}, we {string.Join(',', ours)} in\n{text}");
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(400)).WithReplay(20260817UL, 4711UL));
 
-        // Else the generator makes nothing that is ever found.
+        // Make sure that the generator produces enough matching lines.
         Assert.InRange(lines, Tier.Cases(100), int.MaxValue);
     }
 

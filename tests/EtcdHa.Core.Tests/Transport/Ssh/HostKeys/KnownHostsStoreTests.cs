@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>known_hosts files on disk: reading with a bound, adding a key.</summary>
+/// <summary>Reading known_hosts files within a size limit, and appending keys to them.</summary>
 public sealed class KnownHostsStoreTests : IDisposable
 {
     private static readonly SshHostKey Right = PublicKeys.Ed25519(1);

@@ -11,7 +11,7 @@ public sealed class KnownHostsTests
     private static readonly SshHostKey Wrong = PublicKeys.Ed25519(2);
     private static readonly SshHostKey OtherType = PublicKeys.Rsa(3);
 
-    // %r, %w and %o are the right key, another of the same type, one of another type.
+    // %r is the host's key, %w is another key of the same type, and %o is a key of another type.
     [Theory]
     [InlineData("etcd-0 %r", "Trusted:1")]
     [InlineData("ETCD-0 %r comment", "Trusted:1")]

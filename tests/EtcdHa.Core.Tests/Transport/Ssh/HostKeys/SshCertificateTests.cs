@@ -6,7 +6,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>Certificates and key files as ssh-keygen writes them, and damaged in every way.</summary>
+/// <summary>Parsing intact and damaged certificates and key files from ssh-keygen.</summary>
 [Integration]
 public sealed class SshCertificateTests : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed class SshCertificateTests : IDisposable
     [InlineData("1960-01-01T00:00:00Z", -1)]
     public void It_is_valid_from_its_first_second_to_the_one_before_its_end(string time, int side)
     {
-        // In seconds, since ssh-keygen 9.2 takes times as local ones.
+        // The times are set afterwards, because ssh-keygen 9.2 interprets them as local time.
         SshCertificate certificate = Make("ed25519", "-I", "x", "-n", "root") with { ValidAfter = Seconds("2024-01-02T03:04:05Z"), ValidBefore = Seconds("2025-01-02T03:04:05Z") };
 
         Assert.Equal(side, Math.Sign(certificate.CompareTo(DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture))));

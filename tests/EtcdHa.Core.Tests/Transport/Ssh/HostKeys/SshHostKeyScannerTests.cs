@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
-/// <summary>Asking a real sshd for its keys without logging in.</summary>
+/// <summary>Queries a real sshd for its host keys without logging in.</summary>
 [Integration]
 public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
@@ -85,7 +85,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         Assert.Equal("SshNoCommonAlgorithm", (await Assert.ThrowsAsync<EtcdSshException>(() => SshHostKeyScanner.ScanAsync(none.Target(), _hops, Token))).ErrorId);
     }
 
-    // sshd 9.8 and newer shuts out who often connects without logging in.
+    // sshd 9.8 and later blocks a client that often connects without logging in.
     [Theory]
     [InlineData(3, false)]
     [InlineData(3, true)]

@@ -71,7 +71,7 @@ public sealed class UnknownHostKeysTests : IDisposable
             () => connector.ConnectAsync(resolver.Resolve(new EtcdMember("infra", host), topology), TestContext.Current.CancellationToken))));
     }
 
-    // Verifies the key as a real connection does, and connects to nothing.
+    // Verifies the key as a real connection does, but opens no connection.
     private sealed class Handshake : ISshConnector
     {
         public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)

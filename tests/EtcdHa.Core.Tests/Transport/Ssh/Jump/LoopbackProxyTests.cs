@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.Jump;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Jump;
 
-/// <summary>The loopback port that lets one connection in.</summary>
+/// <summary>The loopback proxy accepts exactly one authenticated connection.</summary>
 public sealed class LoopbackProxyTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -72,7 +72,7 @@ public sealed class LoopbackProxyTests
         }
         catch (SocketException)
         {
-            // Closed with something left unread.
+            // The proxy closed the socket with unread data, which resets the connection.
             return "";
         }
     }

@@ -8,7 +8,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Jump;
 
-/// <summary>Reaching hosts through jump hosts, each a real sshd with keys of its own.</summary>
+/// <summary>Connects through jump hosts. Each host is a real sshd with its own keys.</summary>
 [Integration]
 public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixture<SshJumpTests.Chain>, IAsyncLifetime
 {
@@ -298,7 +298,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         return sshd;
     }
 
-    /// <summary>Three sshd, for the tests that leave them as they are.</summary>
+    /// <summary>Three sshd instances, shared by the tests that do not modify them.</summary>
     public sealed class Chain : IAsyncLifetime
     {
         public SshdFixture First { get; } = new();

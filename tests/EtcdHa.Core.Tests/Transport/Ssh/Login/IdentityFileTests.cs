@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>Logging in to a real sshd with identity files of every type and format, and what is said of files that cannot be used.</summary>
+/// <summary>Logs in to a real sshd with identity files of every type and format, and checks the errors for unusable files.</summary>
 [Integration]
 public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
@@ -226,7 +226,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         await Refused(new SshNetConnector(), sshd.With(), "SshIdentityNotFound");
     }
 
-    // The clear half of a key as ssh-keygen -t ed25519-sk writes it, its private half left out.
+    // A key file as `ssh-keygen -t ed25519-sk` writes it, with the public part but without the private part.
     private static string HardwareKey
     {
         get

@@ -106,7 +106,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         sshd.Authorize(key + ".pub");
         agent.Add(null, key);
 
-        // Lists the real agent's keys, and refuses to sign.
+        // This agent lists the real agent's keys, but refuses to sign.
         byte[] list = await Raw(agent.Socket, [0, 0, 0, 1, 11]);
         using FakeAgent unwilling = new(question => question[4] == 11 ? list : [0, 0, 0, 1, 5]);
         ResolvedSshTarget target = sshd.With(key + ".pub", sshd.PathOf("user")) with { IdentityAgent = unwilling.Socket };
@@ -288,7 +288,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         return sshd;
     }
 
-    // sshd writes its log when it comes to it: once one failure is there, a second one would follow at once.
+    // sshd logs asynchronously. After the first failure appears, wait briefly in case a second one follows.
     private static async Task<int> FailuresAsync(TestSshd sshd)
     {
         int Count() => sshd.LogCount("Failed password for") + sshd.LogCount("Failed keyboard-interactive");

@@ -7,7 +7,7 @@ using FsCheck.Fluent;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>The agent's protocol: what it answers is not trusted.</summary>
+/// <summary>The ssh-agent protocol. The agent's responses are untrusted input.</summary>
 public sealed class SshAgentTests
 {
     private static readonly byte[] KeyBlob = [.. String("ssh-ed25519"u8), .. String(new byte[32])];
@@ -141,7 +141,7 @@ public sealed class SshAgentTests
 
         EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(agent.Socket).ListAsync(Token));
 
-        // Not that it was cut short, which would be told after as much was asked for.
+        // The error must report the size. A truncation error would mean that the client tried to read the response.
         Wording.Approve(error.Message, @"(?<=')[^']*etcdha-[^']*");
     }
 

@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Ssh.Login;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>The order keys are offered in, told by their places.</summary>
+/// <summary>The order in which keys are offered. Each key is identified by its source.</summary>
 public sealed class SshCandidatesTests
 {
     private static readonly SshHostKey[] Keys = [.. Enumerable.Range(0, 5).Select(Key)];

@@ -2,7 +2,7 @@ using EtcdHa.Core.Transport.Ssh.Login;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>Which questions of keyboard-interactive get the password.</summary>
+/// <summary>Which keyboard-interactive prompts receive the password.</summary>
 public sealed class SshPasswordLoginTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>A real ssh-agent on a socket of its own; gone when disposed.</summary>
+/// <summary>A real ssh-agent with its own socket. Disposing stops it.</summary>
 internal sealed class TestAgent : IDisposable
 {
     private const string Program = "/usr/bin/ssh-agent";
@@ -21,9 +21,9 @@ internal sealed class TestAgent : IDisposable
 
     public string Socket => Path.Combine(_folder.FullName, "agent.sock");
 
-    /// <summary>Runs ssh-add on the agent.</summary>
-    /// <param name="input">What it reads when it asks for a password; it asks only a terminal or a program, so a program that prints it is given.</param>
-    /// <param name="arguments">ssh-add's arguments.</param>
+    /// <summary>Runs ssh-add against this agent.</summary>
+    /// <param name="input">The password. ssh-add reads it only from a terminal or a program, so it is supplied through SSH_ASKPASS.</param>
+    /// <param name="arguments">The arguments of ssh-add.</param>
     public string Add(string? input, params string[] arguments)
     {
         ProcessStartInfo start = new("/usr/bin/ssh-add", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
@@ -55,7 +55,7 @@ internal sealed class TestAgent : IDisposable
     }
 }
 
-/// <summary>A socket that answers every question as the test says: with bytes, then silence or the end.</summary>
+/// <summary>An agent socket that sends the test's response to each request and then closes, or never responds.</summary>
 internal sealed class FakeAgent : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-fake-agent-");
@@ -63,7 +63,7 @@ internal sealed class FakeAgent : IDisposable
     private readonly List<Socket> _open = [];
     private readonly Func<byte[], byte[]?> _answer;
 
-    /// <param name="answer">Gives the raw answer to a raw question; null: nothing is ever said.</param>
+    /// <param name="answer">Returns the raw response to a raw request, or null to never respond.</param>
     public FakeAgent(Func<byte[], byte[]?> answer)
     {
         _answer = answer;
@@ -120,7 +120,7 @@ internal sealed class FakeAgent : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The client has seen enough.
+            // The client has closed the connection.
         }
     }
 }

@@ -3,7 +3,7 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 
-/// <summary>An upgrade of SSH.NET that lacks what is not public fails here first, without a host.</summary>
+/// <summary>Fails without a host if an upgrade of SSH.NET removes the non-public members that EtcdHa uses.</summary>
 public sealed class SshNetInternalsTests
 {
     [Fact]
@@ -14,7 +14,7 @@ public sealed class SshNetInternalsTests
         Assert.Null(SshNetInternals.SessionOf(client));
     }
 
-    // Were the method not there, it would be a MissingMethodException.
+    // A missing method would throw MissingMethodException instead.
     [Fact]
     public void A_session_still_sends_messages() =>
         Assert.Throws<NullReferenceException>(() => SshNetInternals.SendMessage(null!, null!));

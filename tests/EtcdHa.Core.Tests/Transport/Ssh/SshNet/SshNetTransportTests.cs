@@ -246,7 +246,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         }
     }
 
-    // On a clock that stands still, a channel that closes slowly does not cost the connection.
+    // The clock is frozen, so a channel that closes slowly does not cause the connection to be dropped.
     private Task<ISshTransport> ConnectPatiently() => new SshNetConnector { Clock = new FakeTimeProvider() }.ConnectAsync(fixture.Sshd.Target(), Token);
 
     private Task<ISshTransport> Connect() => new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);

@@ -6,13 +6,15 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 
-/// <summary>A real sshd behind a relay that stops passing on what it says, in each phase of a connection: cancelling does not wait for it.</summary>
+/// <summary>
+/// A relay stops forwarding the output of a real sshd in each phase of a connection. Cancellation must not wait for the host.
+/// </summary>
 [Integration]
 public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    // Bytes of sshd: none, part of its version, its version, part of its key exchange, host key, login.
+    // The byte counts stall sshd before, within and after its version banner, and then in the key exchange, the host key and the login.
     [Theory]
     [InlineData(0)]
     [InlineData(5)]
@@ -51,7 +53,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.Guarded());
 
-        // A host that fell silent is not known to be lost, but it holds no later command that is cancelled either.
+        // A silent host is not known to be lost, but it must not block a later cancelled command either.
         using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(200));
         Exception? later = await Record.ExceptionAsync(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token).Guarded());
         Assert.True(later is OperationCanceledException or EtcdSshException, $"{later}");
@@ -60,7 +62,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     private string Fingerprint() => "SHA256:" + Convert.ToBase64String(
         System.Security.Cryptography.SHA256.HashData(Convert.FromBase64String(fixture.Sshd.PublicKey("host_ed25519").Split(' ')[1]))).TrimEnd('=');
 
-    /// <summary>Passes bytes on between a client and a port of this machine, until it has passed so many of the server's.</summary>
+    /// <summary>Relays between a client and a local port, and stalls after the given number of bytes from the server.</summary>
     private sealed class StallingRelay : IDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -80,7 +82,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
 
         public int Port { get; }
 
-        /// <summary>Ends when the last byte has been passed on.</summary>
+        /// <summary>Completes when the last byte has been relayed.</summary>
         public Task Stalled => _stalled.Task;
 
         public void StallAfter(int bytes) => Interlocked.Exchange(ref _left, bytes);

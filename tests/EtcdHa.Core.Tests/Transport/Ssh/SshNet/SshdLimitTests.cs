@@ -8,7 +8,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 
-/// <summary>sshd's own limits, MaxStartups and MaxSessions, against a real one.</summary>
+/// <summary>The MaxStartups and MaxSessions limits of a real sshd.</summary>
 [Integration]
 public sealed class SshdLimitTests
 {

@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Target;
 
-/// <summary>Parameters before the topology before ssh_config before the defaults.</summary>
+/// <summary>The order of precedence is parameters, topology, ssh_config, defaults.</summary>
 [Integration] // The workstation paths are Unix paths.
 public sealed class SshTargetConfigTests
 {
@@ -170,7 +170,7 @@ public sealed class SshTargetConfigTests
 
         ResolvedSshTarget target = Resolve(Config, new EtcdSshTarget("etcd0"), new EtcdSshSettings { UserName = "ubuntu", Port = 2222, KnownHostsFile = ["/known"] });
 
-        // The first hop's own ProxyJump counts, as for ssh; a later hop is reached through the one before it.
+        // As in ssh, only the first hop's own ProxyJump applies. Each later hop is reached through the previous one.
         Assert.Equal(["me@first", "admin@outer.example.com:2022", "jumper@10.0.0.1"], target.JumpHosts.Select(hop => hop.ToString()));
         Assert.All(target.JumpHosts, hop => Assert.Empty(hop.JumpHosts));
         Assert.All(target.JumpHosts, hop => Assert.Equal(["/known"], hop.KnownHostsFiles));
