@@ -29,7 +29,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     public static TheoryData<string> RealVersions => [.. RealKubeadmCase.Versions];
 
     [Fact]
-    public void No_artefact_of_any_golden_case_differs_from_kubeadms()
+    public void Every_artifact_of_every_golden_case_matches_kubeadm()
     {
         List<string[]> rows = [["case", .. Columns]];
         rows.AddRange(GoldenCase.Folders.Select(name => Row(new GoldenCase(name))));
@@ -48,7 +48,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     // The golden files show that kubeadm accepted these configurations. This test shows that they are still the ones we write.
     [Theory]
     [MemberData(nameof(RealVersions))]
-    public void Real_kubeadm_was_given_the_configurations_that_we_write(string version)
+    public void The_golden_input_configurations_match_the_current_writer_output(string version)
     {
         Assert.All(RealKubeadmCase.Of(version), c => Assert.Equal(Golden.Text($"kubeadm-{version}/{c.Name}/config.yaml"), c.Config));
         if (RealKubeadmCase.ExternalConfig(version) is { } external)
@@ -58,7 +58,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_cell_that_differs_or_fails_is_called_different()
+    public void A_comparison_that_fails_or_throws_is_reported_as_different()
     {
         Assert.Equal(Different, Cell(() => false));
         Assert.Equal(Different, Cell(() => throw new InvalidOperationException()));

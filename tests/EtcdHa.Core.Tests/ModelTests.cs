@@ -10,7 +10,7 @@ public sealed class ModelTests
     [InlineData("root@[fd00::6]:2222", "root", "fd00::6", 2222)]
     [InlineData("fd00::6", null, "fd00::6", null)]
     [InlineData("etcd-0.example.com", null, "etcd-0.example.com", null)]
-    public void An_ssh_target_is_read_from_its_text(string text, string? user, string host, int? port)
+    public void An_SSH_target_is_parsed_from_its_text(string text, string? user, string host, int? port)
     {
         var target = new EtcdSshTarget(text);
 
@@ -27,7 +27,7 @@ public sealed class ModelTests
     [InlineData("host:ssh")]
     [InlineData("[fd00::6")]
     [InlineData("a b")]
-    public void An_ssh_target_that_cannot_be_read_is_refused_with_its_form(string text)
+    public void An_invalid_SSH_target_is_refused_with_the_expected_format(string text)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => new EtcdSshTarget(text));
 

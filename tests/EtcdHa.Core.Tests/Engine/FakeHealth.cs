@@ -121,7 +121,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
 }
 
 /// <summary>A clock on which one second passes with each health query, and no time passes otherwise.</summary>
-internal sealed class QuestionClock(FakeHealth health) : TimeProvider
+internal sealed class HealthQueryClock(FakeHealth health) : TimeProvider
 {
     public override long TimestampFrequency => 1;
 

@@ -16,7 +16,7 @@ public sealed class RunJournalTests
     [Theory]
     [InlineData(0, null)] // The host never hears of it.
     [InlineData(null, 0)] // It is locked, and its answer is lost.
-    public async Task A9_After_one_drop_the_run_has_its_locks_and_its_journal(int? inputEnd, int? outputEnd)
+    public async Task After_one_dropped_connection_the_run_still_gets_its_locks_and_its_journal(int? inputEnd, int? outputEnd)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         var drop = new SshFault { BreakInputAt = inputEnd, BreakOutputAt = outputEnd };
@@ -33,7 +33,7 @@ public sealed class RunJournalTests
     }
 
     [Fact]
-    public async Task A9_Where_it_drops_each_time_the_run_does_not_begin_and_leaves_nothing()
+    public async Task If_every_connection_drops_the_run_does_not_begin_and_creates_no_staging_folder()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         FaultySshConnector ssh = new(cluster.Host.Shell) { OnCommand = _ => new SshFault { BreakInputAt = 0 } };

@@ -42,7 +42,7 @@ public sealed class RunnerTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_phase_that_throws_or_reports_a_host_ends_the_run_with_what_was_done(bool throws)
+    public async Task A_phase_that_throws_or_reports_a_failed_host_stops_the_run_and_completed_phases_are_listed(bool throws)
     {
         EtcdOperation run = await RunAsync(context =>
         [
@@ -69,7 +69,7 @@ public sealed class RunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task With_nothing_to_change_nothing_is_asked_or_locked()
+    public async Task With_nothing_to_change_there_is_no_prompt_and_no_lock()
     {
         EtcdOperation run = await RunAsync(_ => [Changing("a").When(false)]);
 

@@ -32,11 +32,11 @@ public sealed class DroppedConnectionTests
 
     [Soak]
     [Fact]
-    public Task A_placement_survives_a_drop_at_every_cut() => Fault03_a_placement_that_drops_anywhere_in_its_input_is_done_again_over_a_new_connection();
+    public Task A_placement_is_retried_after_a_connection_drop_at_every_cut_point() => Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection();
 
     [Integration]
     [Fact]
-    public async Task Fault03_a_placement_that_drops_anywhere_in_its_input_is_done_again_over_a_new_connection()
+    public async Task Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -59,7 +59,7 @@ public sealed class DroppedConnectionTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault03_what_a_host_that_did_not_notice_still_runs_is_ended_and_cleaned_up_first(string shell)
+    public async Task Fault03_A_script_left_running_by_an_unnoticed_drop_is_stopped_and_cleaned_up_before_the_retry(string shell)
     {
         await using TestHost host = await WithOldFilesAsync(shell);
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -83,7 +83,7 @@ public sealed class DroppedConnectionTests
     [InlineData(20)]
     [InlineData(60)]
     [InlineData(85)]
-    public async Task Fault03_a_placement_whose_answer_is_cut_is_done_again_and_brings_the_same(int cut)
+    public async Task Fault03_A_placement_whose_response_is_cut_is_retried_with_the_same_result(int cut)
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);
@@ -98,7 +98,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault03_a_connection_that_drops_in_every_attempt_ends_in_the_typed_error_with_the_old_files_whole()
+    public async Task Fault03_A_drop_in_every_attempt_fails_with_SshConnectionLost_and_keeps_the_old_files()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -122,7 +122,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault03_a_look_is_done_again_and_a_script_that_may_have_changed_something_is_not()
+    public async Task Fault03_A_query_is_retried_but_a_script_that_may_have_changed_the_host_is_not()
     {
         await using TestHost host = await WithOldFilesAsync();
         FaultySshConnector connector = new(host.Shell) { OnCommand = command => command % 3 == 1 ? new SshFault { BreakOutputAt = 50 } : null };
@@ -146,7 +146,7 @@ public sealed class DroppedConnectionTests
     [InlineData("SshConnectFailed", true)]
     [InlineData("SshAuthenticationFailed", false)]
     [InlineData("SshHostKeyChanged", false)]
-    public async Task What_another_attempt_cannot_mend_is_not_tried_again_also_when_connecting_anew(string errorId, bool isRetried)
+    public async Task A_reconnect_is_retried_after_a_network_error_but_not_after_an_authentication_or_host_key_error(string errorId, bool isRetried)
     {
         FaultySshConnector connector = new(FakeSshTransport.Scripted(_ => (0, "", "")))
         {
@@ -176,7 +176,7 @@ public sealed class DroppedConnectionTests
     [InlineData("SshConnectFailed", 3)]
     [InlineData("SshHostUnreachable", 1)]
     [InlineData("SshConnectTimeout", 1)]
-    public async Task A_host_that_hangs_up_while_connecting_is_tried_again_and_one_that_is_not_there_is_told_at_once(string errorId, int attempts)
+    public async Task A_dropped_handshake_is_retried_but_an_unreachable_host_fails_immediately(string errorId, int attempts)
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnConnect = _ => new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y") };
 
@@ -186,7 +186,7 @@ public sealed class DroppedConnectionTests
     }
 
     [Fact]
-    public async Task A_timeout_and_a_refused_sudo_are_not_tried_again()
+    public async Task A_timeout_and_a_sudo_refusal_are_not_retried()
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnCommand = _ => new SshFault { Stalls = true } };
         await using HostSession session = await OpenAsync(connector, target: TestHost.Target with { CommandTimeout = TimeSpan.FromMilliseconds(50) });
@@ -201,7 +201,7 @@ public sealed class DroppedConnectionTests
     }
 
     [Fact]
-    public async Task Fault22_cancelling_a_pause_between_two_attempts_ends_it()
+    public async Task Fault22_Cancellation_interrupts_the_pause_between_attempts()
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken());
         await using HostSession session = await HostSession.OpenAsync(
@@ -215,7 +215,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault04_a_disk_that_fills_up_at_any_file_is_told_so_and_leaves_the_old_files_and_no_stage()
+    public async Task Fault04_A_full_disk_at_any_file_is_reported_and_leaves_the_old_files_and_no_staging_directory()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);

@@ -14,7 +14,7 @@ public sealed class EtcdLogTests
     [InlineData("{0}")]
     [InlineData("2026-11-26T15:14:43.123456789Z stderr F {0}")]
     [InlineData("2026-11-26T15:14:43.123456789+01:00 stdout F {0}")]
-    public void The_end_of_etcd_is_found_in_every_form_its_log_has_had(string around)
+    public void A_fatal_error_is_found_in_the_zap_capnslog_and_CRI_log_formats(string around)
     {
         Assert.Equal("discovery failed: " + Said, Of(Wrapped(Chatter), Wrapped(Zap)));
         Assert.Equal(Said, Of(Wrapped("2026-11-26 15:14:42.123456 I | etcdserver: name = infra2"), Wrapped(Capnslog)));
@@ -31,21 +31,21 @@ public sealed class EtcdLogTests
     }
 
     [Fact]
-    public void Dockers_log_is_read_too()
+    public void A_fatal_error_is_found_in_the_Docker_log_format()
         => Assert.Equal(Said, Of("{\"log\":\"" + Capnslog + "\\n\",\"stream\":\"stderr\",\"time\":\"2026-11-26T15:14:43Z\"}"));
 
     [Fact]
-    public void A_crash_loop_is_told_once_and_what_is_worse_comes_before_what_is_later()
+    public void A_repeated_fatal_error_is_reported_once_and_takes_precedence_over_later_errors()
         => Assert.Equal("discovery failed: " + Said, Of(Zap, Chatter, Zap, """{"level":"error","msg":"later"}""", """{"level":"warn","msg":"last"}"""));
 
     [Theory]
     [InlineData(false, "flag provided but not defined: -no-such")]
     [InlineData(true, "")]
-    public void Without_an_error_the_last_line_counts_where_etcd_does_not_run(bool isRunning, string words)
+    public void Without_an_error_the_last_line_is_reported_only_if_etcd_is_not_running(bool isRunning, string words)
         => Assert.Equal(words, EtcdLog.LastErrors([Chatter, "", "flag provided but not defined: -no-such"], isRunning));
 
     [Fact]
-    public void What_is_wrong_with_a_flag_counts_and_not_the_usage_text_after_it()
+    public void A_flag_error_is_reported_instead_of_the_usage_text()
         => Assert.Equal("flag provided but not defined: -no-such", Of("flag provided but not defined: -no-such", "Usage:", "  etcd grpc-proxy", "    Run the stateless etcd v3 gRPC L7 reverse proxy."));
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class EtcdLogTests
         => Assert.Equal(error, Of(Chatter, error, "goroutine 1 [running]:", "\tgo.etcd.io/bbolt/db.go:323 +0x1a5"));
 
     [Fact]
-    public void Lines_that_were_cut_or_are_no_log_do_no_harm()
+    public void Truncated_and_unstructured_lines_are_returned_without_control_characters()
     {
         Assert.Equal("", Of());
         Assert.Equal("{\"level\":\"fatal\",\"msg\":\"cut", Of("{\"level\":\"fatal\",\"msg\":\"cut"));
@@ -64,7 +64,7 @@ public sealed class EtcdLogTests
     }
 
     [Fact]
-    public void K1_Only_lines_from_after_the_restart_are_quoted()
+    public void Only_lines_from_after_the_restart_are_quoted()
     {
         string[] older = ["ne that was cut", "2026-11-26T15:14:42.999999000Z stderr F a", "2026-11-26T16:14:42+01:00 stderr F b", """{"log":"c","time":"2026-11-26T15:14:42Z"}"""];
         string[] newer = ["2026-11-26T15:14:43.123456789Z stderr F d", "2026-11-26T14:14:44.1-01:00 stderr F e", """{"log":"f","time":"2026-11-26T15:14:44.123456789Z"}"""];

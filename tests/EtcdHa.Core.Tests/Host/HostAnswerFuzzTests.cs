@@ -36,7 +36,7 @@ public sealed class HostAnswerFuzzTests
         (1, ArbMap.Default.GeneratorFor<byte[]>()));
 
     [Fact]
-    public void A_frame_around_anything_gives_it_back_whole() => Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), (noise, content) =>
+    public void A_frame_with_any_content_is_decoded_unchanged_despite_surrounding_noise() => Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), (noise, content) =>
     {
         // This marker occurs in neither the noise nor the content.
         byte[] own = Encoding.ASCII.GetBytes("EtcdHaFEDCBA");
@@ -48,14 +48,14 @@ public sealed class HostAnswerFuzzTests
     }).Check(Seeded);
 
     [Fact]
-    public void Any_stream_is_read_or_refused_and_what_is_read_is_part_of_it() => Prop.ForAll(Bytes.ToArbitrary(), stream =>
+    public void Decoding_any_stream_gives_bounded_output_and_no_negative_exit_code() => Prop.ForAll(Bytes.ToArbitrary(), stream =>
     {
         int? code = RemoteShellProtocol.Decode(stream, Marker, out ReadOnlySpan<byte> read);
         return read.Length <= stream.Length && code is null or >= 0;
     }).Check(Seeded);
 
     [Fact]
-    public void A_shell_gives_output_or_the_typed_error_whatever_comes_on_both_streams() =>
+    public void A_shell_returns_output_or_throws_a_module_exception_for_any_response() =>
         Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), Gen.Elements<int?>(null, 0, 1, 121, 123, 127, 255).ToArbitrary(), (output, error, status) =>
         {
             FakeSshTransport transport = new((_, _) => Task.FromResult(new SshExecResult(status, null, output, error)));
@@ -64,7 +64,7 @@ public sealed class HostAnswerFuzzTests
         }).Check(Seeded);
 
     [Fact]
-    public void Readers_of_what_scripts_print_throw_the_typed_error_only()
+    public void Response_parsers_throw_only_module_exceptions_for_any_text()
     {
         Prop.ForAll(Text.ToArbitrary(), text =>
             TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]))
@@ -82,7 +82,7 @@ public sealed class HostAnswerFuzzTests
     }
 
     [Fact]
-    public void Lines_of_the_right_form_with_any_numbers_are_read()
+    public void Response_parsers_throw_only_module_exceptions_for_any_number()
     {
         Gen<string> number = Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
         Prop.ForAll(number.ToArbitrary(), number.ToArbitrary(), number.ToArbitrary(), (a, b, c) =>
@@ -92,7 +92,7 @@ public sealed class HostAnswerFuzzTests
     }
 
     [Fact]
-    public void What_sudo_and_programs_say_becomes_a_short_clean_line() => Prop.ForAll(Text.ToArbitrary(), text =>
+    public void Any_error_output_becomes_one_short_line_without_control_characters() => Prop.ForAll(Text.ToArbitrary(), text =>
     {
         byte[] said = Encoding.UTF8.GetBytes(text + "sudo: " + text);
         string line = RemoteText.LastLines(said);
@@ -101,7 +101,7 @@ public sealed class HostAnswerFuzzTests
     }).Check(Seeded);
 
     [Fact]
-    public async Task Fault32_garbage_before_inside_and_behind_an_answer_changes_nothing_of_what_is_read()
+    public async Task Fault32_Garbage_around_a_response_does_not_change_the_parsed_result()
     {
         string[] garbage =
         [
@@ -125,7 +125,7 @@ public sealed class HostAnswerFuzzTests
     }
 
     [Fact]
-    public void Fault03_an_answer_cut_or_damaged_at_any_byte_is_the_typed_error_or_what_the_host_said()
+    public void Fault03_A_response_that_is_cut_or_damaged_at_any_byte_causes_only_module_exceptions()
     {
         string text = "user|ubuntu|ubuntu|/home/ubuntu\npath|file|root:root|600|1764154000|" + new string('a', 64) + "\n";
         int position = 0;

@@ -16,7 +16,7 @@ public sealed class HostApiServerTests
     [InlineData("401 Unauthorized", true)]
     [InlineData("403 Forbidden", false)]
     [InlineData("500 Internal Server Error", false)]
-    public async Task One_that_refuses_strangers_has_only_just_started(string status, bool isReady)
+    public async Task An_API_server_is_ready_on_200_and_ready_but_unverified_on_401(string status, bool isReady)
     {
         await using TestHost host = await TestHost.CreateAsync();
         using TestCa ca = new();
@@ -41,7 +41,7 @@ public sealed class HostApiServerTests
     }
 
     [Fact]
-    public async Task A_tenants_in_a_pod_is_not_the_hosts_own()
+    public async Task An_API_server_in_another_network_namespace_is_ignored()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("kube-apiserver", "read -r end");

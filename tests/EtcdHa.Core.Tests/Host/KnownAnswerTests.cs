@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Host;
 public sealed class KnownAnswerTests
 {
     [Fact]
-    public async Task Only_what_is_not_known_is_asked_and_what_was_not_asked_for_is_not_told()
+    public async Task Only_queries_without_a_known_answer_are_sent_and_only_requested_values_are_returned()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Write(host, "old");
@@ -28,7 +28,7 @@ public sealed class KnownAnswerTests
     [Theory]
     [InlineData("echo 'part|'", false)]
     [InlineData("false", true)]
-    public async Task An_answer_that_cannot_be_told_apart_or_may_have_gaps_is_not_relied_on(string script, bool mayFail)
+    public async Task An_ambiguous_or_possibly_incomplete_answer_is_not_reused(string script, bool mayFail)
     {
         await using TestHost host = await TestHost.CreateAsync();
         Write(host, "old");

@@ -13,7 +13,7 @@ public sealed class MemberFactsTests
     [Theory]
     [InlineData(MemberSteps.KubeadmConfigPath)]
     [InlineData("/etc/kubernetes/manifests/etcd.yaml")]
-    public async Task A_link_has_no_text_whatever_it_leads_to(string path)
+    public async Task The_target_of_a_link_is_not_read(string path)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/pki/etcd/ca.key", Secret, "600");
@@ -25,7 +25,7 @@ public sealed class MemberFactsTests
 
     // Simulates a link that replaces the file between the check of its type and the read.
     [Fact]
-    public async Task What_only_root_may_read_is_not_read_in_the_home()
+    public async Task A_file_in_the_home_directory_that_only_root_can_read_is_not_returned()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.KubeadmConfigPath, Secret, "600");
@@ -34,7 +34,7 @@ public sealed class MemberFactsTests
     }
 
     [Fact]
-    public async Task A_text_repaints_no_terminal()
+    public async Task Control_characters_in_a_file_are_replaced()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.KubeadmConfigPath, "a: \u001b[2J\u202eb\r\n\tc\r", owner: "1000:1000");

@@ -33,7 +33,7 @@ public sealed class PollTests
     }
 
     [Fact]
-    public async Task Cancellation_ends_a_pause()
+    public async Task Cancellation_interrupts_a_pause()
     {
         using var cancellation = new CancellationTokenSource();
         Task<int> wait = new Poll(_clock, TimeSpan.MaxValue, TimeSpan.FromSeconds(10)).UntilAsync(ObserveForOneSecond, _ => false, cancellation.Token);

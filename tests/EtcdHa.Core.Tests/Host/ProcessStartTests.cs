@@ -8,7 +8,7 @@ public sealed class ProcessStartTests
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
 
     [Fact]
-    public async Task An_API_server_is_too_old_when_the_file_of_CAs_was_changed_after_its_start()
+    public async Task An_API_server_is_outdated_if_the_CA_file_changed_after_it_started()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Authority, "both", "644");

@@ -39,7 +39,7 @@ public sealed partial class ShellTextTests
 
     [Theory]
     [MemberData(nameof(Scripts))]
-    public void A_hostile_value_stands_in_quotes_wherever_it_stands(string name, string script)
+    public void A_hostile_value_is_quoted_everywhere_in_a_script(string name, string script)
     {
         Assert.NotEmpty(name);
 

@@ -6,18 +6,18 @@ using EtcdHa.Core.Tests.Documents.Pki;
 namespace EtcdHa.Core.Tests.Staging;
 
 /// <summary>The CA in the staging folder. The case numbers refer to golden/reuse-kubeadm-1.36.3.txt.</summary>
-public sealed class AuthorityTests : IDisposable
+public sealed class StagedCaTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();
     private readonly StagingFolder _staging;
     private readonly EtcdTopology _topology = Make.Topology();
 
-    public AuthorityTests() => _staging = new StagingFolder(_temporary["staging"]);
+    public StagedCaTests() => _staging = new StagingFolder(_temporary["staging"]);
 
     public void Dispose() => _temporary.Dispose();
 
     [Fact]
-    public async Task A_new_CA_is_described()
+    public async Task A_new_CA_is_returned_with_its_subject_and_algorithm_and_paths()
     {
         EtcdCertificateAuthority ca = await Ensure();
 
@@ -73,7 +73,7 @@ public sealed class AuthorityTests : IDisposable
 
     // Case 11.
     [Fact]
-    public void Reading_a_CA_that_is_not_there_says_so()
+    public void Reading_a_missing_CA_fails_with_CaNotFound()
         => Assert.Equal("CaNotFound", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Read(Make.Now)).ErrorId);
 
     // Case 12: kubeadm reuses it without a warning.
@@ -91,7 +91,7 @@ public sealed class AuthorityTests : IDisposable
 
     // The operator must decide on a new CA. The expired CA is kept until it is deleted, and then all certificates are reissued.
     [Fact]
-    public async Task Fault13_An_expired_CA_is_refused_for_every_member_and_a_new_one_makes_them_all_anew()
+    public async Task Fault13_An_expired_CA_is_refused_for_every_member_and_a_new_CA_reissues_the_certificates()
     {
         await Ensure();
         await _staging.Certificates(_topology, _topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);
@@ -113,7 +113,7 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_other_wrong_CA_is_refused_by_its_own_error()
+    public async Task Each_other_kind_of_invalid_CA_is_refused_with_its_own_error()
     {
         await Ensure();
         await AssertWrong("CertificateNotYetValid", () => Ensure(Make.Now.AddDays(-1)));
@@ -131,14 +131,14 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
-    public async Task Cancelled_before_the_key_nothing_is_written()
+    public async Task A_canceled_CA_creation_writes_nothing()
     {
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _staging.Ca.EnsureAsync(_topology, Make.Now, new CancellationToken(canceled: true)));
         Assert.False(Directory.Exists(_staging.Path));
     }
 
     [Fact]
-    public async Task Two_runs_at_once_make_one_CA()
+    public async Task Concurrent_runs_create_only_one_CA()
     {
         Task<EtcdCertificateAuthority>[] runs = [.. Enumerable.Range(0, 8).Select(_ => Ensure())];
         await ((Task)Task.WhenAll(runs)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -167,7 +167,7 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
-    public void A_byte_order_mark_before_an_imported_CA_does_no_harm()
+    public void A_CA_with_a_byte_order_mark_is_imported()
     {
         using PemWithKey source = Make.Authority();
         Assert.True(Import("\uFEFF" + source.Pem, "\uFEFF" + Make.KeyText(source)).HasKey);
@@ -214,7 +214,7 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_lost_its_CA_takes_its_certificate_back_but_no_other()
+    public void A_staged_key_without_its_certificate_accepts_only_the_matching_CA_certificate()
     {
         using PemWithKey source = Make.Authority();
         using PemWithKey stranger = Make.Authority();
@@ -227,7 +227,7 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
-    public void A_CA_that_is_wrong_is_not_imported()
+    public void An_invalid_CA_is_not_imported()
     {
         using PemWithKey source = Make.Authority();
         using PemWithKey other = Make.Authority();

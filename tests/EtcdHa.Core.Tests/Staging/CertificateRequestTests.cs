@@ -22,7 +22,7 @@ public sealed class CertificateRequestTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Fact]
-    public async Task Requests_are_described_and_a_second_run_keeps_every_byte()
+    public async Task New_CSRs_are_returned_with_their_details_and_a_second_run_changes_nothing()
     {
         IReadOnlyList<EtcdCertificateRequest> first = await Ensure();
         Dictionary<string, string> before = Contents();
@@ -48,7 +48,7 @@ public sealed class CertificateRequestTests : IDisposable
     [InlineData("v1.36.3", EtcdKeyAlgorithm.Rsa2048, "Subject: CN = kube-etcd-healthcheck-client")]
     [InlineData("v1.36.3", EtcdKeyAlgorithm.EcdsaP384, "Subject: CN = kube-etcd-healthcheck-client")]
     [InlineData("v1.28.15", EtcdKeyAlgorithm.EcdsaP256, "Subject: O = system:masters, CN = kube-etcd-healthcheck-client")]
-    public async Task Openssl_verifies_a_request_and_reads_in_it_what_kubeadm_would_certify(string version, EtcdKeyAlgorithm algorithm, string subject)
+    public async Task OpenSSL_verifies_a_CSR_and_shows_the_subject_and_extensions_that_kubeadm_uses(string version, EtcdKeyAlgorithm algorithm, string subject)
     {
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KubernetesVersion = version, KeyAlgorithm = algorithm };
@@ -86,7 +86,7 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Other_SANs_and_another_algorithm_are_differences()
+    public async Task Existing_CSRs_with_other_SANs_or_another_key_algorithm_are_refused()
     {
         await Ensure();
         EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"], KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 };
@@ -112,7 +112,7 @@ public sealed class CertificateRequestTests : IDisposable
     [Theory]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256)]
     [InlineData(EtcdKeyAlgorithm.Rsa2048)]
-    public async Task Fault15_What_openssl_signs_makes_a_complete_set_without_a_CA_key_anywhere(EtcdKeyAlgorithm algorithm)
+    public async Task Fault15_CSRs_signed_by_OpenSSL_give_a_complete_set_without_a_staged_CA_key(EtcdKeyAlgorithm algorithm)
     {
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KeyAlgorithm = algorithm };
@@ -186,7 +186,7 @@ public sealed class CertificateRequestTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_right_certificate_is_replaced_by_force_and_a_wrong_one_without()
+    public async Task A_valid_certificate_is_replaced_only_with_Force_and_an_invalid_one_without_it()
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
@@ -217,14 +217,14 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_the_CAs_certificate_nothing_is_imported()
+    public async Task Without_the_CA_certificate_nothing_is_imported()
     {
         await Ensure();
         Assert.Equal("CaNotFound", Refused(_temporary["any.crt"]).ErrorId);
     }
 
     [Fact]
-    public async Task Fault15_A_CA_key_that_is_missing_without_any_request_is_missed()
+    public async Task Fault15_A_missing_CA_key_is_an_error_if_there_are_no_CSRs()
     {
         await _staging.Ca.EnsureAsync(_topology, Now, default);
         await _staging.Certificates(_topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default);
@@ -238,7 +238,7 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_and_requests_go_with_the_folder()
+    public async Task Removing_the_staging_folder_also_removes_keys_and_CSRs()
     {
         await Ensure();
         Assert.Equal(4, _staging.RemoveKeys(keepCaKey: true).Count);

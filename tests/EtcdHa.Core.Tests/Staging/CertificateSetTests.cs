@@ -29,7 +29,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_set_is_described()
+    public async Task A_new_set_is_returned_with_its_paths_and_subjects_and_SANs()
     {
         EtcdCertificateSet set = await Ensure();
 
@@ -69,7 +69,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Keys_that_were_all_removed_are_told_as_that_and_made_anew_with_Force()
+    public async Task A_set_whose_keys_were_all_removed_has_its_own_error_and_can_be_reissued()
     {
         await Ensure();
         foreach (string key in Directory.GetFiles(Path.GetDirectoryName(Path.GetDirectoryName(ServerKey))!, "*.key", SearchOption.AllDirectories))
@@ -141,7 +141,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     // Case 5.
     [Fact]
-    public async Task Without_the_CAs_key_a_right_set_stays()
+    public async Task Without_the_CA_key_a_valid_set_is_kept()
     {
         await Ensure();
         File.Delete(_staging.CaKeyPath);
@@ -150,7 +150,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     // Case 6.
     [Fact]
-    public async Task Without_the_CAs_key_nothing_is_made()
+    public async Task Without_the_CA_key_no_certificate_is_issued()
     {
         File.Delete(_staging.CaKeyPath);
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
@@ -162,7 +162,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     // Case 11.
     [Fact]
-    public async Task Without_a_CA_nothing_is_made()
+    public async Task Without_a_CA_no_certificate_is_issued()
     {
         _staging.Remove();
         Assert.Equal("CaNotFound", (await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).ErrorId);
@@ -198,7 +198,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     // Case 10.
     [Fact]
-    public async Task Garbage_is_refused()
+    public async Task An_unreadable_certificate_is_refused()
     {
         await Ensure();
         File.WriteAllText(ServerCertificate, "garbage\n");
@@ -229,7 +229,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_what_is_wrong_is_replaced()
+    public async Task Only_invalid_certificates_are_reissued()
     {
         await Ensure();
         Dictionary<string, string> before = Contents();
@@ -242,7 +242,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task All_are_replaced_when_asked_for()
+    public async Task All_certificates_are_reissued_on_request()
     {
         await Ensure();
         Dictionary<string, string> before = Contents();
@@ -255,7 +255,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
     [Integration]
     [Fact]
-    public async Task Cancelled_nothing_is_written()
+    public async Task A_canceled_run_writes_nothing()
     {
         using CancellationTokenSource source = new();
         Task<EtcdCertificateSet> run = _staging.Certificates(Make.Topology(EtcdKeyAlgorithm.Rsa3072), Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, source.Token);
@@ -266,7 +266,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Members_may_be_made_at_once()
+    public async Task Certificates_for_several_members_can_be_issued_in_parallel()
     {
         EtcdCertificateSet[] sets = await Task.WhenAll(_topology.Members.Select(m => _staging.Certificates(_topology, m, Make.Now).EnsureAsync(CertificateReplacement.None, default)));
 

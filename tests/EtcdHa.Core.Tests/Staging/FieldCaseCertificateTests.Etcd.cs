@@ -7,7 +7,7 @@ using EtcdHa.Core.Tests.Documents.Pki;
 namespace EtcdHa.Core.Tests.Staging;
 
 // Tries each kind of certificate with a real etcd and etcdctl. The import must refuse exactly those that they refuse. The texts are Go's.
-public sealed partial class FieldCaseCertificateTests
+public sealed partial class ThirdPartyCertificateTests
 {
     private const string Accepted = GoHandshake.Accepted;
     private const string UnknownCurve = "elliptic curve";
@@ -19,7 +19,7 @@ public sealed partial class FieldCaseCertificateTests
     private readonly string _address = $"127.{Random.Shared.Next(16, 250)}.{Random.Shared.Next(0, 250)}.200";
 
     [Fact]
-    public async Task B01_Etcd_agrees_on_an_intermediate_without_its_root_and_with_a_path_length_of_0()
+    public async Task Import_and_etcd_accept_an_intermediate_CA_without_its_root_and_with_a_path_length_of_0()
     {
         string ca = await AuthorityAsync();
         string below = _temporary["intermediate"];
@@ -35,13 +35,13 @@ public sealed partial class FieldCaseCertificateTests
     [InlineData("brainpoolP256r1", UnknownCurve)]
     [InlineData("secp224r1", Accepted)]
     [InlineData("secp521r1", Accepted)]
-    public async Task B02_Etcd_agrees_on_the_curve_of_a_CA(string curve, string verdict)
+    public async Task Import_and_etcd_accept_the_same_CA_curves(string curve, string verdict)
         => await RequireVerdictAsync(verdict, await AuthorityAsync(curve: curve));
 
     [Theory]
     [InlineData("secp256k1", UnknownCurve)]
     [InlineData("prime256v1", Accepted)]
-    public async Task B02_Etcd_agrees_on_another_certificate_in_a_bundle(string curve, string verdict)
+    public async Task Import_and_etcd_accept_the_same_extra_certificates_in_a_CA_bundle(string curve, string verdict)
     {
         string other = File.ReadAllText(await AuthorityAsync(curve: curve) + ".crt");
         string ca = await AuthorityAsync();
@@ -51,7 +51,7 @@ public sealed partial class FieldCaseCertificateTests
     }
 
     [Fact]
-    public async Task Etcd_agrees_on_a_curve_given_by_its_parameters()
+    public async Task Import_and_etcd_refuse_a_curve_with_explicit_parameters()
     {
         await OpenSsl.RequireAsync();
         string ca = _temporary["explicit"];
@@ -76,7 +76,7 @@ public sealed partial class FieldCaseCertificateTests
     [InlineData("nameConstraints=critical,excluded;DNS:foo.", "failed to parse dnsName constraint")]
     [InlineData("tlsfeature=critical,status_request", Unhandled)]
     [InlineData("basicConstraints=critical,CA:FALSE", WrongSignature)]
-    public async Task B03_B04_Etcd_agrees_on_an_extension_of_a_CA(string extension, string verdict)
+    public async Task Import_and_etcd_accept_the_same_CA_extensions(string extension, string verdict)
         => await RequireVerdictAsync(verdict, await AuthorityAsync(extension));
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed partial class FieldCaseCertificateTests
     [InlineData("-sha512 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:64", Accepted)]
     [InlineData("-sha256 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:20", WrongSignature)]
     [InlineData("-sha1", WrongSignature)]
-    public async Task B05_Etcd_agrees_on_a_signature(string options, string verdict)
+    public async Task Import_and_etcd_accept_the_same_signature_algorithms(string options, string verdict)
         => await RequireVerdictAsync(verdict, await AuthorityAsync(curve: null), options.Split(' '));
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed partial class FieldCaseCertificateTests
     [InlineData("extendedKeyUsage=serverAuth", WrongUsage)]
     [InlineData("1.2.3.4=ASN1:UTF8String:x", Accepted)]
     [InlineData("1.2.3.4=critical,ASN1:UTF8String:x", Unhandled)]
-    public async Task B08_B09_Etcd_agrees_on_an_extension_of_a_leaf(string extension, string verdict)
+    public async Task Import_and_etcd_accept_the_same_leaf_extensions(string extension, string verdict)
     {
         File.WriteAllText(_temporary["ext"], extension.Replace("{0}", _address, StringComparison.Ordinal));
 
@@ -102,7 +102,7 @@ public sealed partial class FieldCaseCertificateTests
     }
 
     [Fact]
-    public async Task B11_Etcd_reads_what_the_import_made_of_UTF_16()
+    public async Task Etcd_accepts_certificates_that_were_imported_from_UTF_16()
         => await RequireVerdictAsync(Accepted, await AuthorityAsync(), encoding: Encoding.Unicode);
 
     // etcd gets the staged files if the import accepted them, and the original files otherwise.

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Tests.Staging;
 /// Certificates of other tools from public reports, reproduced with openssl. The import accepts what etcd accepts, and refuses the rest.
 /// </summary>
 [Integration]
-public sealed partial class FieldCaseCertificateTests : IDisposable
+public sealed partial class ThirdPartyCertificateTests : IDisposable
 {
     private const string Authority = "keyUsage=critical,keyCertSign,cRLSign";
 
@@ -17,7 +17,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     private readonly StagingFolder _staging;
     private readonly EtcdTopology _topology = Make.Topology();
 
-    public FieldCaseCertificateTests() => _staging = new StagingFolder(_temporary["staging"]);
+    public ThirdPartyCertificateTests() => _staging = new StagingFolder(_temporary["staging"]);
 
     // openssl uses the system clock.
     private static DateTimeOffset Now => DateTimeOffset.UtcNow;
@@ -29,7 +29,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData("brainpoolP256r1", "KeyAlgorithmUnsupported", "brainpoolP256r1")]
     [InlineData("secp224r1", null, "")]
     [InlineData("secp521r1", null, "")]
-    public async Task B02_A_CA_on_a_curve_that_Go_has_not_is_refused_with_its_name(string curve, string? error, string text)
+    public async Task A_CA_on_a_curve_that_Go_does_not_support_is_refused_with_the_curve_name(string curve, string? error, string text)
     {
         string ca = await AuthorityAsync(curve: curve);
         if (error is null)
@@ -44,7 +44,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task B02_A_bundle_with_a_certificate_that_Go_cannot_read_is_refused_naming_it()
+    public async Task A_bundle_with_a_certificate_that_Go_cannot_parse_is_refused_with_the_reason()
     {
         string ca = await AuthorityAsync(curve: "secp256k1");
         string unreadable = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
@@ -58,7 +58,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_a_bundle_the_certificate_that_the_key_belongs_to_is_the_CA_in_any_order()
+    public async Task The_certificate_that_matches_the_key_is_moved_to_the_front_of_a_CA_bundle()
     {
         string ca = await AuthorityAsync();
         string other = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
@@ -72,7 +72,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_that_gives_its_curve_by_parameters_is_refused_with_the_command_that_names_it()
+    public async Task A_key_with_explicit_curve_parameters_is_refused_with_the_command_that_converts_it()
     {
         string ca = await AuthorityAsync();
         await OpenSsl.RunAsync(["ec", "-in", ca + ".key", "-param_enc", "explicit", "-out", ca + ".explicit"]);
@@ -86,7 +86,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData("clientAuth", false)]
     [InlineData("serverAuth,clientAuth", true)]
     [InlineData("anyExtendedKeyUsage", true)]
-    public async Task B03_A_CA_must_allow_both_usages(string usages, bool isRight)
+    public async Task A_CA_with_extended_key_usages_must_allow_server_and_client_authentication(string usages, bool isRight)
     {
         string ca = await AuthorityAsync("extendedKeyUsage=" + usages);
         if (isRight)
@@ -105,7 +105,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData("permitted;IP:10.0.0.0/255.255.255.0", "IP 127.0.0.1, IP ::1")]
     [InlineData("permitted;DNS:infra0,permitted;DNS:localhost", null)]
     [InlineData("excluded;DNS:corp.example", null)]
-    public async Task B04_Names_that_a_CA_may_not_sign_for_are_named_before_anything_is_signed(string constraints, string? forbidden)
+    public async Task SANs_that_violate_the_name_constraints_of_the_CA_are_reported_before_anything_is_signed(string constraints, string? forbidden)
     {
         Import(await AuthorityAsync("nameConstraints=critical," + constraints));
         StagedCertificates certificates = _staging.Certificates(_topology, _topology.Members[0], Now);
@@ -125,7 +125,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [Theory]
     [InlineData("excluded;RID:1.2.3.4")]
     [InlineData("excluded;DNS:foo.")]
-    public async Task B04_Constraints_that_Go_does_not_know_or_cannot_read_are_refused(string constraints)
+    public async Task Name_constraints_that_Go_does_not_support_or_cannot_parse_are_refused(string constraints)
     {
         string ca = await AuthorityAsync("nameConstraints=critical," + constraints);
 
@@ -159,7 +159,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData("sha256", "32", true)]
     [InlineData("sha512", "64", true)]
     [InlineData("sha256", "20", false)]
-    public async Task B05_An_RSASSA_PSS_signature_is_accepted_where_Go_accepts_it(string hash, string salt, bool isRight)
+    public async Task An_RSASSA_PSS_signature_is_accepted_where_Go_accepts_it(string hash, string salt, bool isRight)
     {
         string ca = await AuthorityAsync(curve: null);
         Action import = await SignedAsync(
@@ -177,7 +177,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth")]
     [InlineData(KubeadmCertificates.ApiServerClientName, "extendedKeyUsage=serverAuth,clientAuth")]
     [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth")]
-    public async Task B08_B09_Extra_SANs_or_usages_cause_a_warning(string name, string extensions)
+    public async Task Extra_SANs_or_usages_cause_a_warning(string name, string extensions)
     {
         string ca = await AuthorityAsync();
         await File.WriteAllTextAsync(_temporary["ext"], extensions, TestContext.Current.CancellationToken);
@@ -191,7 +191,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [Theory]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    public async Task B11_PEM_in_UTF_16_is_read(string encoding)
+    public async Task PEM_in_UTF_16_is_read(string encoding)
     {
         string ca = await AuthorityAsync();
         foreach (string file in (string[])[ca + ".crt", ca + ".key"])
@@ -208,7 +208,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [InlineData("PKCS#7", "openssl pkcs7 -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt")]
     [InlineData("PKCS#7", "openssl pkcs7 -inform DER -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt", "-outform", "DER")]
     [InlineData("a key in DER", "openssl pkey -inform DER -in", "pkey", "-outform", "DER", "-in", "{0}.key")]
-    public async Task B11_Another_form_than_PEM_is_named_with_the_command_that_converts_it(string form, string command, params string[] made)
+    public async Task A_file_that_is_not_PEM_is_refused_with_its_format_and_the_command_that_converts_it(string form, string command, params string[] made)
     {
         string ca = await AuthorityAsync();
         await OpenSsl.RunAsync([.. made.Select(word => word.Replace("{0}", ca, StringComparison.Ordinal)), "-out", _temporary["binary"]]);
@@ -222,7 +222,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task An_empty_file_is_no_certificate()
+    public async Task An_empty_certificate_file_is_refused()
     {
         string ca = await AuthorityAsync();
         File.WriteAllText(ca + ".crt", "");
@@ -231,7 +231,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task B11_PKCS7_that_calls_itself_a_certificate_is_told_as_such()
+    public async Task PKCS7_with_a_CERTIFICATE_header_is_detected_and_refused()
     {
         string ca = await AuthorityAsync();
         string? text = await OpenSsl.RunAsync(["crl2pkcs7", "-nocrl", "-certfile", ca + ".crt"]);

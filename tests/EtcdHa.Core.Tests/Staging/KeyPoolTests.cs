@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Staging;
 public sealed class KeyPoolTests
 {
     [Fact]
-    public async Task No_key_is_given_twice_also_to_more_takers_than_it_has_and_each_outlives_the_stock()
+    public async Task Keys_are_unique_even_beyond_the_pool_size_and_stay_usable_after_the_pool_is_disposed()
     {
         PrivateKey[] keys;
         using (KeyPool stock = new(EtcdKeyAlgorithm.EcdsaP256, 13))
@@ -19,7 +19,7 @@ public sealed class KeyPoolTests
     }
 
     [Fact]
-    public void A_key_is_of_the_algorithm_that_is_asked_for()
+    public void A_key_has_the_requested_algorithm_even_if_the_pool_has_another()
     {
         using KeyPool stock = new(EtcdKeyAlgorithm.EcdsaP256, 1);
         using PrivateKey key = stock.Take(EtcdKeyAlgorithm.EcdsaP384);

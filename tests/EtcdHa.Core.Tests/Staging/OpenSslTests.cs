@@ -14,7 +14,7 @@ public sealed class OpenSslTests : IDisposable
     [Theory]
     [InlineData(EtcdKeyAlgorithm.Rsa2048, "infra0")]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256, "alg-ECDSA-P256")]
-    public async Task Openssl_verifies_every_certificate_and_shows_it_as_it_shows_kubeadms(EtcdKeyAlgorithm algorithm, string golden)
+    public async Task OpenSSL_verifies_every_certificate_and_prints_it_like_that_of_kubeadm(EtcdKeyAlgorithm algorithm, string golden)
     {
         await OpenSsl.RequireAsync();
         StagingFolder staging = new(_temporary["staging"]);

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Tests.Staging;
 public sealed class SafetySnapshotsTests
 {
     [Fact]
-    public void D13_Pruning_keeps_the_new_snapshot_and_the_two_newest_others()
+    public void Pruning_keeps_the_new_snapshot_and_the_two_newest_others()
     {
         using var files = new TemporaryFolder();
         SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;

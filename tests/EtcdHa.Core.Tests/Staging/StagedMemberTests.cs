@@ -16,7 +16,7 @@ public sealed class StagedMemberTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_member_is_read_in_the_order_of_the_page_and_the_CA_key_only_when_asked_for()
+    public async Task Member_files_are_read_in_the_order_of_the_kubeadm_guide_and_the_CA_key_only_on_request()
     {
         await StageAsync();
 
@@ -33,7 +33,7 @@ public sealed class StagedMemberTests : IDisposable
     [InlineData("infra0/kubeadmcfg.yaml", "New-EtcdKubeadmConfig")]
     [InlineData("infra0/pki/etcd/server.key", "New-EtcdCertificateSet")]
     [InlineData("infra0/pki/etcd/ca.crt", "New-EtcdCertificateSet")]
-    public async Task What_is_missing_is_told_with_the_command_that_makes_it(string file, string command)
+    public async Task A_missing_file_is_reported_with_the_command_that_creates_it(string file, string command)
     {
         await StageAsync();
         File.Delete(_folder[file]);
@@ -57,7 +57,7 @@ public sealed class StagedMemberTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_expected_of_a_host_is_what_the_folder_still_holds()
+    public async Task The_files_expected_on_a_host_are_those_that_the_staging_folder_still_has()
     {
         await StageAsync();
         File.Delete(_folder["infra0/pki/etcd/peer.key"]);

@@ -21,7 +21,7 @@ public sealed class StagedRotationTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Fact]
-    public async Task Each_pass_says_who_signs_and_who_is_trusted_and_at_the_end_the_old_key_is_nowhere()
+    public async Task Each_pass_sets_the_signing_CA_and_the_trust_bundle_and_the_old_key_is_deleted_at_the_end()
     {
         await BuildAsync();
         string oldPem = File.ReadAllText(_staging.CaCertificatePath);
@@ -59,7 +59,7 @@ public sealed class StagedRotationTests : IDisposable
     }
 
     [Fact]
-    public async Task Taken_back_it_is_the_same_with_the_two_CAs_in_each_others_place()
+    public async Task A_rollback_runs_the_passes_with_the_CAs_swapped_and_restores_the_old_CA()
     {
         await BuildAsync();
         string oldPem = File.ReadAllText(_staging.CaCertificatePath);
@@ -83,7 +83,7 @@ public sealed class StagedRotationTests : IDisposable
     }
 
     [Fact]
-    public async Task The_new_CA_has_the_old_ones_name_another_serial_number_and_a_key_ID_also_where_kubeadm_wrote_none()
+    public async Task The_new_CA_has_the_old_subject_and_a_new_serial_number_and_always_a_key_ID()
     {
         EtcdTopology old = _topology with { KubernetesVersion = "v1.17.17" };
         await _staging.Ca.EnsureAsync(old, Make.Now, TestContext.Current.CancellationToken);
@@ -113,7 +113,7 @@ public sealed class StagedRotationTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_that_was_missing_is_put_where_the_CAs_is_and_no_pass_deletes_it()
+    public async Task A_missing_new_CA_key_can_be_supplied_as_ca_key_and_the_next_pass_keeps_it()
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
@@ -133,7 +133,7 @@ public sealed class StagedRotationTests : IDisposable
     [InlineData("new-ca.crt")]
     [InlineData("new-ca.crt", "old-ca.key")]
     [InlineData("new-ca.crt", "old-ca.key", "new-ca.key")]
-    public async Task A_rotation_that_ended_but_for_its_files_is_no_new_one(params string[] deleted)
+    public async Task An_interrupted_cleanup_is_finished_and_not_mistaken_for_a_new_rotation(params string[] deleted)
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
@@ -150,7 +150,7 @@ public sealed class StagedRotationTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault39_A_CA_whose_key_is_lost_is_replaced_all_the_same()
+    public async Task Fault39_A_CA_whose_key_is_lost_can_still_be_rotated()
     {
         await BuildAsync();
         File.Delete(_staging.CaKeyPath);
@@ -164,7 +164,7 @@ public sealed class StagedRotationTests : IDisposable
     [Theory]
     [InlineData(EtcdCaRotationPhase.Reissue, false)]
     [InlineData(EtcdCaRotationPhase.RemoveOldCa, true)]
-    public async Task The_way_back_knows_until_its_end_whether_the_old_CA_was_dropped(EtcdCaRotationPhase reached, bool wasDropped)
+    public async Task A_rollback_remembers_until_its_cleanup_whether_the_old_CA_was_removed(EtcdCaRotationPhase reached, bool wasDropped)
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Staging;
 public sealed class StagedTopologyTests
 {
     [Fact]
-    public void That_members_changed_is_known_to_a_topology_that_is_made_anew()
+    public void A_recreated_topology_gets_the_cluster_ID_from_the_staging_folder()
     {
         using var folder = new TemporaryFolder();
         EtcdTopology topology = With("abc");
@@ -73,7 +73,7 @@ public sealed class StagedTopologyTests
     }
 
     [Fact]
-    public void A_folder_whose_own_topology_is_undecided_decides_nothing()
+    public void A_staged_topology_without_a_token_yet_does_not_override_a_specified_token()
     {
         using var folder = new TemporaryFolder();
         TopologyStore.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
@@ -82,7 +82,7 @@ public sealed class StagedTopologyTests
     }
 
     [Fact]
-    public void A_broken_topology_in_the_folder_is_told_with_its_line()
+    public void An_invalid_staged_topology_is_reported_with_its_line_number()
     {
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder["topology.yaml"], "apiVersion: etcdha/v1\nkind: EtcdTopology\nmembres: []\n");

@@ -21,7 +21,7 @@ public sealed class StagingFolderTests : IDisposable
     [InlineData("pki/etcd/server.key")]
     [InlineData("pki/apiserver-etcd-client.key")]
     [InlineData("manifests/etcd.yaml")]
-    public void From_a_hosts_Kubernetes_folder_nothing_is_removed(string file)
+    public void Nothing_is_removed_from_a_folder_that_looks_like_the_Kubernetes_directory_of_a_host(string file)
     {
         string[] files = ["pki/etcd/ca.key", file];
         foreach (string name in files)
@@ -39,7 +39,7 @@ public sealed class StagingFolderTests : IDisposable
     public void A_relative_root_is_refused() => Assert.Throws<ArgumentException>(() => new StagingFolder("staging"));
 
     [Fact]
-    public void A_configuration_is_written_once()
+    public void A_kubeadm_configuration_is_rewritten_only_if_it_has_changed()
     {
         Assert.Null(_staging.ReadKubeadmConfig(Infra0));
         Assert.Equal(EtcdChange.Created, _staging.WriteKubeadmConfig(Infra0, "name: ä\n"));
@@ -58,12 +58,12 @@ public sealed class StagingFolderTests : IDisposable
     [InlineData("")]
     [InlineData("c:a")]
     [InlineData("a\0b")]
-    public void A_name_that_is_no_folder_name_is_refused(string name)
+    public void A_member_name_that_is_not_a_valid_folder_name_is_refused(string name)
         => AssertStaging("StagingMemberNameInvalid", () => _staging.WriteKubeadmConfig(new EtcdMember(name, "10.0.0.6"), "x"));
 
     [Integration]
     [Fact]
-    public async Task Folders_are_private_and_keys_too()
+    public async Task Folders_have_mode_700_and_keys_have_mode_600()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no Unix modes.");
         await Fill();
@@ -74,7 +74,7 @@ public sealed class StagingFolderTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_key_others_could_read_is_taken_from_them()
+    public async Task A_key_that_other_users_can_read_is_reset_to_mode_600()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no Unix modes.");
         await Fill();
@@ -135,7 +135,7 @@ public sealed class StagingFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task Removing_all_keeps_and_reports_what_is_not_ours()
+    public async Task Removing_all_keeps_and_reports_files_that_the_module_did_not_create()
     {
         await Fill();
         string[] foreign = ["notes.txt", "infra0/pki/etcd/mine.key", "other/pki/sa.key"];
@@ -152,7 +152,7 @@ public sealed class StagingFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_called_pki_is_no_trouble()
+    public async Task A_member_named_pki_does_not_conflict_with_the_CA_folder()
     {
         EtcdTopology topology = Make.Topology(EtcdKeyAlgorithm.EcdsaP256, new EtcdMember("pki", "10.0.0.6"));
         await _staging.Ca.EnsureAsync(topology, Make.Now, default);
@@ -204,7 +204,7 @@ public sealed class StagingFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_file_in_the_place_of_a_folder_and_a_folder_in_the_place_of_a_file_are_told_apart()
+    public void A_file_instead_of_a_folder_and_a_folder_instead_of_a_file_have_different_errors()
     {
         File.WriteAllText(_temporary["staging"], "x");
         AssertStaging("StagingPathIsFile", () => _staging.WriteKubeadmConfig(Infra0, "x"));
@@ -245,7 +245,7 @@ public sealed class StagingFolderTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_place_that_cannot_be_written_is_named()
+    public void An_unwritable_staging_path_is_named_in_the_error()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /proc, which even root cannot write to.");
         StagingFolder unwritable = new("/proc/etcdha-staging");

@@ -35,7 +35,7 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_file_follows_its_clusters_members_in_their_order()
+    public void Member_changes_are_written_to_the_file_and_keep_the_member_order()
     {
         EtcdTopology old = Samples.Page();
         TopologyStore.Export(old, File1, withSchema: false, replace: false);
@@ -91,7 +91,7 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_topology_may_go_where_others_may_write_as_it_holds_no_secret()
+    public void A_topology_can_be_exported_to_a_world_writable_folder()
     {
         if (!OperatingSystem.IsWindows())
         {
@@ -104,7 +104,7 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void What_cannot_be_written_or_read_is_told_by_its_path()
+    public void An_unreadable_or_unwritable_file_is_reported_with_its_path()
     {
         Directory.CreateDirectory(File1);
 
@@ -118,7 +118,7 @@ public sealed class TopologyStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_file_follows_to_another_version()
+    public void A_version_change_is_written_to_the_file_and_relative_paths_stay_relative()
     {
         EtcdTopology page = Samples.Page() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
         TopologyStore.Export(page with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
@@ -152,7 +152,7 @@ public sealed class TopologyStoreTests : IDisposable
     [Theory]
     [InlineData("ssh_config", true)]
     [InlineData("none", false)]
-    public void A_relative_SSH_configuration_file_is_relative_to_the_file_and_none_is_none(string text, bool isPath)
+    public void A_relative_SSH_config_path_is_resolved_against_the_topology_file_and_none_is_kept_as_is(string text, bool isPath)
     {
         EtcdTopology page = Samples.Page();
         EtcdMember member = page.Members[0] with { SshTarget = new EtcdSshTarget("h") { ConfigFile = text } };

@@ -74,13 +74,13 @@ public sealed class TopologyUpdateTests : IDisposable
     [InlineData(Block, "\r\n")]
     [InlineData(Flow, "\r\n")]
     public void Every_pair_of_changes_keeps_the_layout(string text, string newline)
-        => W2_Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(text, newline);
+        => Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(text, newline);
 
     [Theory]
     [InlineData(Block, "\n")]
     [InlineData(Block, "\r\n")]
     [InlineData(Flow, "\r\n")]
-    public void W2_Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(string text, string newline)
+    public void Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(string text, string newline)
     {
         IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs = Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t))));
         foreach (Func<EtcdTopology, EtcdTopology> change in Tier.Sample(pairs, 11))
@@ -99,7 +99,7 @@ public sealed class TopologyUpdateTests : IDisposable
     }
 
     [Fact]
-    public void W2_Only_the_changed_values_are_edited_and_the_byte_order_mark_and_mode_stay()
+    public void Only_the_changed_values_are_edited_and_the_byte_order_mark_and_mode_stay()
     {
         File.WriteAllText(Path, Block, Encoding.UTF8);
         if (!OperatingSystem.IsWindows())

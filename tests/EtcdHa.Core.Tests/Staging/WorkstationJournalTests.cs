@@ -9,7 +9,7 @@ public sealed class WorkstationJournalTests
     private static readonly DateTimeOffset At = new(2026, 11, 26, 10, 42, 27, TimeSpan.Zero);
 
     [Fact]
-    public void One_process_holds_a_staging_folder_at_a_time()
+    public void Only_one_process_at_a_time_can_lock_a_staging_folder()
     {
         using var folder = new TemporaryFolder();
         using (StagingLock? first = StagingLock.TryTake(folder["staging"]))
@@ -25,14 +25,14 @@ public sealed class WorkstationJournalTests
 
     [Integration]
     [Fact]
-    public void A_place_that_cannot_be_written_is_not_another_process()
+    public void An_unwritable_staging_path_is_an_access_error_and_not_a_lock_conflict()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /proc, which even root cannot write to.");
         Assert.StartsWith("StagingAccess", Assert.Throws<EtcdStagingException>(() => StagingLock.TryTake("/proc/etcdha-staging")).ErrorId, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_folder_that_a_run_works_with_is_not_removed_and_keeps_its_lock()
+    public void A_locked_staging_folder_is_not_removed_and_keeps_its_lock()
     {
         using var folder = new TemporaryFolder();
         var staging = new StagingFolder(folder["staging"]);
@@ -64,7 +64,7 @@ public sealed class WorkstationJournalTests
     }
 
     [Fact]
-    public void A_journal_tells_of_runs_newest_first_also_behind_a_line_that_was_cut()
+    public void The_journal_lists_runs_newest_first_even_after_a_truncated_line()
     {
         using var folder = new TemporaryFolder();
         string staging = folder["staging"];
@@ -97,7 +97,7 @@ public sealed class WorkstationJournalTests
 
     [Integration]
     [Fact]
-    public async Task A_run_is_written_phase_by_phase_and_one_that_changes_nothing_is_not()
+    public async Task A_run_is_journaled_phase_by_phase_and_a_run_without_changes_is_not_journaled()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
@@ -119,7 +119,7 @@ public sealed class WorkstationJournalTests
 
     [Integration]
     [Fact]
-    public async Task Fault24_a_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_changed()
+    public async Task Fault24_A_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_changed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();

@@ -16,7 +16,7 @@ public partial class ArchitectureTests
     private static readonly IReadOnlyList<Type> PublicTypes = LoadPublicTypes();
 
     [Fact]
-    public void The_model_references_nothing_but_NET() =>
+    public void The_model_references_only_system_assemblies() =>
         Assert.All(References("EtcdHa.Model.dll"), name => Assert.StartsWith("System.", name));
 
     [Fact]
@@ -31,7 +31,7 @@ public partial class ArchitectureTests
     }
 
     [Fact]
-    public void PowerShells_own_assemblies_are_not_shipped() =>
+    public void PowerShell_assemblies_are_not_shipped() =>
         Assert.DoesNotContain(
             Directory.EnumerateFiles(BuiltModule.Bin, "*.dll", SearchOption.AllDirectories).Select(Path.GetFileName),
             name => name!.StartsWith("System.Management.Automation", StringComparison.Ordinal)
@@ -79,7 +79,7 @@ public partial class ArchitectureTests
     }
 
     [Fact]
-    public void Every_noun_is_singular_but_the_users_own()
+    public void Every_noun_is_singular_except_EtcdMemberFiles_and_EtcdClientFiles()
     {
         // Words that end in s in the singular.
         string[] singular = ["Status", "Health"];
@@ -106,7 +106,7 @@ public partial class ArchitectureTests
     });
 
     [Fact]
-    public void No_source_project_lets_public_members_go_undocumented() => Assert.All(
+    public void No_source_project_suppresses_the_warning_for_missing_doc_comments() => Assert.All(
         Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src"), "*.csproj", SearchOption.AllDirectories),
         file => Assert.DoesNotContain("CS1591", File.ReadAllText(file)));
 

@@ -14,7 +14,7 @@ public sealed class AsyncCmdletTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [Fact]
-    public void Writes_from_many_threads_keep_the_order_of_the_calls_and_reach_one_thread()
+    public void Writes_from_many_threads_arrive_in_order_on_one_thread()
     {
         var threads = new ConcurrentBag<int>();
         _session.Runspace.SessionStateProxy.SetVariable("threads", threads);
@@ -53,7 +53,7 @@ public sealed class AsyncCmdletTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_command_of_the_users_own_gets_its_argument_and_tells_whether_it_failed()
+    public void A_user_command_receives_its_argument_and_its_failure_is_reported()
     {
         object[] commands =
         [
@@ -78,10 +78,10 @@ public sealed class AsyncCmdletTests : IDisposable
 
     // The lab's StopTests press Ctrl+C end to end. Here the work never ends, so a Ctrl+C that waited for it would hang.
     [Fact]
-    public void Ctrl_C_waits_less_than_the_promised_two_seconds_for_work() => Assert.InRange(PipelinePump.StopTime.TotalSeconds, 0, 1.5);
+    public void Ctrl_C_waits_less_than_two_seconds_for_the_work_to_stop() => Assert.InRange(PipelinePump.StopTime.TotalSeconds, 0, 1.5);
 
     [Fact]
-    public void A_task_that_ignores_cancellation_is_left_behind_by_Ctrl_C()
+    public void Ctrl_C_does_not_wait_for_a_task_that_ignores_cancellation()
     {
         var never = new TaskCompletionSource();
         Stopped stopped = StopWhileRunning((_, _) => never.Task);
@@ -91,7 +91,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void A_task_that_blocks_its_thread_is_left_behind_by_Ctrl_C()
+    public void Ctrl_C_does_not_wait_for_a_task_that_blocks_its_thread()
     {
         using var never = new ManualResetEventSlim();
         Stopped stopped = StopWhileRunning((_, _) =>
@@ -129,7 +129,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public async Task Calls_after_the_end_are_refused_quietly_and_questions_are_cancelled()
+    public async Task After_the_pipeline_stops_writes_are_ignored_and_prompts_are_cancelled()
     {
         var release = new TaskCompletionSource();
         var late = new TaskCompletionSource<Task<bool>>();
@@ -148,7 +148,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void An_early_end_downstream_cancels_the_work_and_disposes_the_cmdlet()
+    public void A_downstream_command_that_stops_early_cancels_the_work_and_disposes_the_cmdlet()
     {
         var probe = new PumpProbe
         {
@@ -165,7 +165,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void Work_may_clean_up_after_an_early_end()
+    public void Work_can_clean_up_after_a_downstream_command_stops_the_pipeline()
     {
         bool cleaned = false;
         Run("Invoke-Pump $probe | Select-First", async (pipeline, token) =>
@@ -185,7 +185,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void ErrorAction_Stop_ends_the_work()
+    public void ErrorAction_Stop_cancels_the_work()
     {
         var probe = new PumpProbe
         {
@@ -201,7 +201,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void ShouldProcess_is_asked_on_the_pipeline_thread_and_WhatIf_says_no()
+    public void ShouldProcess_returns_false_only_with_WhatIf()
     {
         bool? answer = null;
         Run("Invoke-Pump $probe -WhatIf", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file")).RequireNoErrors();
@@ -219,7 +219,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void Questions_of_parallel_tasks_are_asked_one_by_one_and_each_answered()
+    public void Prompts_from_parallel_tasks_are_each_shown_and_answered()
     {
         bool[] answers = [];
         Run("Invoke-Pump $probe -Confirm", async (pipeline, _) => answers = await Task.WhenAll(
@@ -229,7 +229,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void A_secret_is_asked_for_through_the_host_and_null_says_that_nobody_is_there()
+    public void A_secret_prompt_returns_the_input_or_null_if_the_host_is_not_interactive()
     {
         List<int?> lengths = [];
         _session.Host.Secrets.Enqueue("four");
@@ -262,7 +262,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void An_error_of_the_task_terminates_the_command_with_its_own_id_after_what_was_written_before()
+    public void An_exception_terminates_the_command_with_its_error_ID_and_keeps_earlier_output()
     {
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { $_ }", async (pipeline, _) =>
         {
@@ -287,7 +287,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void ThrowTerminatingError_reaches_the_caller_as_the_record_given()
+    public void ThrowTerminatingError_passes_the_given_error_record_to_the_caller()
     {
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { $_ }", (pipeline, _) =>
         {
@@ -300,7 +300,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void A_cancellation_nobody_asked_for_is_not_taken_for_success()
+    public void An_unrequested_cancellation_is_reported_as_a_timeout()
     {
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { $_ }", (_, _) => throw new TaskCanceledException("inner timeout"));
         var error = (ErrorRecord)result.Output.Single().BaseObject;
@@ -308,7 +308,7 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
-    public void An_activity_left_open_is_completed()
+    public void An_open_progress_activity_is_completed_when_the_work_fails()
     {
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { }", (pipeline, _) =>
         {
@@ -320,7 +320,7 @@ public sealed class AsyncCmdletTests : IDisposable
 
     // This happens when a command selects one member but also inspects the other hosts.
     [Fact]
-    public void More_hosts_at_work_than_were_counted_are_no_more_than_all_of_them()
+    public void Progress_stays_at_100_percent_when_more_hosts_finish_than_were_expected()
     {
         ScriptResult result = Run("Invoke-Pump $probe", (pipeline, _) =>
         {

@@ -11,7 +11,7 @@ public sealed class HostFanOutTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [Fact]
-    public void A_host_that_fails_is_an_error_that_names_it_and_the_others_go_on()
+    public void A_failed_host_gives_an_error_that_names_it_and_the_other_hosts_continue()
     {
         ScriptResult result = Run(["a0", "b1", "c2"], 3, (output, host, _, _) =>
         {
@@ -31,7 +31,7 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void Rows_come_in_the_order_of_the_input_whichever_host_is_done_first()
+    public void Output_keeps_the_input_order_whichever_host_finishes_first()
     {
         var isDone = new TaskCompletionSource();
         ScriptResult result = Run(["slow", "fast", "failed", "last"], 4, async (output, host, _, token) =>
@@ -54,7 +54,7 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void A_row_is_written_while_hosts_after_it_are_at_work()
+    public void Output_of_a_host_is_written_while_later_hosts_are_still_running()
     {
         var isSeen = new TaskCompletionSource();
         ScriptResult result = Run(["first", "second"], 2, async (output, host, _, token) =>
@@ -71,7 +71,7 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void No_more_hosts_than_the_limit_are_worked_on_at_once_and_no_fewer()
+    public void The_number_of_concurrent_hosts_equals_the_throttle_limit()
     {
         int now = 0;
         int most = 0;
@@ -89,11 +89,11 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void A_timeout_that_was_not_translated_is_an_error_of_its_host() =>
+    public void An_unrequested_cancellation_is_a_timeout_error_for_its_host() =>
         Assert.IsType<TimeoutException>(Assert.Single(Run(["a"], 1, (_, _, _, _) => throw new TaskCanceledException("inner")).Errors).Exception);
 
     [Fact]
-    public void An_early_end_cancels_the_hosts_still_at_work()
+    public void Stopping_the_pipeline_early_cancels_the_running_hosts()
     {
         (int started, int cancelled) = (0, 0);
         ScriptResult result = Run(["a", "b", "c"], 3, async (output, host, _, token) =>
@@ -121,7 +121,7 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void Progress_has_one_parent_a_child_a_host_and_ends_completed()
+    public void Progress_has_one_parent_and_one_child_per_host_and_all_are_completed()
     {
         ScriptResult result = Run(["a", "b"], 2, (_, host, progress, _) =>
         {
@@ -134,7 +134,7 @@ public sealed class HostFanOutTests : IDisposable
     }
 
     [Fact]
-    public void A_host_that_reports_often_is_shown_ten_times_a_second_at_most()
+    public void Progress_of_a_host_is_shown_at_most_ten_times_per_second()
     {
         var clock = new SteppedClock();
         ScriptResult result = Run((pipeline, _) =>

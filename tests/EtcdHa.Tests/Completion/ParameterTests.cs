@@ -38,11 +38,11 @@ public sealed class ParameterTests : IDisposable
     [InlineData("rsa-4096", EtcdKeyAlgorithm.Rsa4096)]
     [InlineData("ECDSA-P384", EtcdKeyAlgorithm.EcdsaP384)]
     [InlineData("EcdsaP256", EtcdKeyAlgorithm.EcdsaP256)]
-    public void A_key_algorithm_is_taken_by_kubeadms_name_and_by_its_own(string text, EtcdKeyAlgorithm expected) =>
+    public void A_key_algorithm_is_accepted_by_its_kubeadm_name_or_its_enum_name(string text, EtcdKeyAlgorithm expected) =>
         Assert.Equal(expected, _session.Invoke($"Test-Parameter -KeyAlgorithm '{text}'").RequireNoErrors().Output[0].BaseObject);
 
     [Fact]
-    public void A_wrong_key_algorithm_is_refused_with_the_valid_ones_named() =>
+    public void An_invalid_key_algorithm_is_refused_and_the_error_lists_the_valid_names() =>
         Assert.Contains("ECDSA-P256", Refusal("Test-Parameter -KeyAlgorithm DSA"));
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class ParameterTests : IDisposable
     [InlineData("365.00:00:00", "365.00:00:00")]
     [InlineData("365d", "365.00:00:00")]
     [InlineData("1d12h", "1.12:00:00")]
-    public void A_duration_is_taken_in_kubeadms_form_and_in_NETs(string text, string expected) =>
+    public void A_duration_is_accepted_in_kubeadm_format_and_in_TimeSpan_format(string text, string expected) =>
         Assert.All(
             new[] { text, $"'{text}'", $"([TimeSpan] '{expected}')" },
             argument => Assert.Equal(

@@ -27,7 +27,7 @@ public class ErrorRecordsTests
 
     [Theory]
     [MemberData(nameof(Categories))]
-    public void The_class_of_an_exception_gives_the_category(EtcdHaException exception, ErrorCategory category) =>
+    public void The_exception_type_determines_the_error_category(EtcdHaException exception, ErrorCategory category) =>
         Assert.Equal(category, ErrorRecords.From(exception, null).CategoryInfo.Category);
 
     [Fact]
@@ -51,14 +51,14 @@ public class ErrorRecordsTests
     }
 
     [Fact]
-    public void The_host_is_named_once()
+    public void The_message_names_the_host_only_once()
     {
         Wording.Approve(ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
         Wording.Approve(ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
     }
 
     [Fact]
-    public void Another_exception_is_unexpected_and_names_its_type()
+    public void A_foreign_exception_becomes_UnexpectedError_and_names_its_type()
     {
         ErrorRecord record = ErrorRecords.From(new AggregateException(new FormatException("odd")), "target");
         Assert.Equal("UnexpectedError", record.FullyQualifiedErrorId);
@@ -68,7 +68,7 @@ public class ErrorRecordsTests
     }
 
     [Fact]
-    public void A_cancellation_is_thrown_on_and_never_becomes_a_record()
+    public void A_cancellation_is_rethrown_and_never_becomes_an_error_record()
     {
         Assert.Throws<TaskCanceledException>(() => ErrorRecords.From(new TaskCanceledException(), null));
         Assert.Throws<PipelineStoppedException>(() => ErrorRecords.From(new PipelineStoppedException(), null));

@@ -17,7 +17,7 @@ public sealed partial class DemoTests : IDisposable
     private string Temporary => Directory.CreateDirectory(_folder["temporary files"]).FullName;
 
     [Fact]
-    public void The_demonstration_shows_three_healthy_members_and_then_two_and_leaves_nothing()
+    public void The_demo_shows_three_healthy_members_then_two_and_cleans_up()
     {
         PwshResult result = Pwsh.Run(Command("$env:ETCD_NAME = 'conflict'"));
         SkipWithoutEtcd(result);
@@ -51,7 +51,7 @@ public sealed partial class DemoTests : IDisposable
     }
 
     [Fact]
-    public void Without_a_source_of_etcd_the_error_says_how_to_install_it()
+    public void Without_etcd_the_error_says_how_to_install_it()
     {
         PwshResult result = Pwsh.Run(Command("$env:PATH = ''"));
 
@@ -61,7 +61,7 @@ public sealed partial class DemoTests : IDisposable
     }
 
     [Fact]
-    public void An_etcd_that_cannot_run_is_passed_over_and_one_that_exits_is_quoted()
+    public void An_unusable_etcd_binary_is_skipped_and_the_output_of_an_etcd_that_exits_is_shown()
     {
         if (OperatingSystem.IsWindows())
         {

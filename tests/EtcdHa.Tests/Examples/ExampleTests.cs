@@ -24,7 +24,7 @@ public sealed class ExampleTests : CommandTest
     }
 
     [Fact]
-    public void An_unhealthy_cluster_gives_the_schedulers_check_exit_code_1()
+    public void The_check_script_exits_with_1_for_an_unhealthy_cluster()
     {
         Folder.WriteIdentity("id_rsa");
         Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -IdentityFile ./id_rsa");
@@ -35,7 +35,7 @@ public sealed class ExampleTests : CommandTest
     }
 
     [Fact]
-    public async Task Ctrl_C_ends_a_script_whose_host_does_not_answer()
+    public async Task Ctrl_C_stops_a_script_whose_host_does_not_answer()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Signals are sent with kill.");
         using var host = new TcpListener(IPAddress.Loopback, 0);

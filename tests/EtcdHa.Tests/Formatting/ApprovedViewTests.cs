@@ -168,7 +168,7 @@ public sealed class ApprovedViewTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_view_is_as_approved(string name) => Approve(name, Views[name], "$rows");
+    public void A_view_matches_its_approved_file(string name) => Approve(name, Views[name], "$rows");
 
     [Fact]
     public void Format_Table_shows_one_row_per_cluster() => Approve("clusters", [NoQuorum, AtRisk, Healthy], "$rows | Format-Table");

@@ -22,10 +22,10 @@ public sealed class DisplayTests : IDisposable
     [InlineData(0.99996, "1s")]
     [InlineData(5.0066037, "5.01s")]
     [InlineData(65.001, "1m5s")]
-    public void A_time_has_as_many_digits_as_matter(double seconds, string text) => Assert.Equal(text, Display.Took(TimeSpan.FromSeconds(seconds)));
+    public void A_duration_is_rounded_to_its_significant_digits(double seconds, string text) => Assert.Equal(text, Display.Took(TimeSpan.FromSeconds(seconds)));
 
     [Fact]
-    public void All_members_are_shown_where_PowerShell_would_show_four() =>
+    public void All_members_are_shown_and_not_only_the_first_four() =>
         Assert.Equal("infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8, infra3=10.0.0.9, infra4=10.0.0.10", Display.Members(Topology));
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class DisplayTests : IDisposable
     }
 
     [Fact]
-    public void The_image_is_the_whole_one_and_a_version_nobody_knows_does_not_break_the_view()
+    public void The_full_image_name_is_shown_and_an_unknown_version_gives_empty_text()
     {
         Assert.Equal("r.example/etcd:x", Display.Image(Topology with { ImageRepository = "r.example", ImageTag = "x" }));
         Assert.StartsWith("registry.k8s.io/etcd:3.5", Display.Image(Topology));
@@ -60,7 +60,7 @@ public sealed class DisplayTests : IDisposable
     }
 
     [Fact]
-    public void A_token_that_is_left_out_and_one_not_made_yet_are_told_apart()
+    public void An_omitted_token_and_a_token_that_is_not_generated_yet_are_shown_differently()
     {
         Assert.Equal("t", Display.Token(Topology with { InitialClusterToken = "t" }));
         Assert.Contains("etcd-cluster", Display.Token(Topology), StringComparison.Ordinal);

@@ -9,7 +9,7 @@ public sealed class ViewColumnTests
     private static readonly string Folder = Path.Combine(BuiltModule.Root, "src", "EtcdHa", "Formatting");
 
     [Fact]
-    public void Every_column_is_a_property_of_its_name()
+    public void Every_column_names_a_property_of_its_type()
     {
         string[] unknown =
         [
@@ -23,7 +23,7 @@ public sealed class ViewColumnTests
 
     // Member stays singular, because it binds to -Member of the next cmdlet.
     [Fact]
-    public void What_is_many_has_a_plural_name()
+    public void Every_list_property_has_a_plural_name()
     {
         string[] asTheirStandardHasThem = ["SubjectAlternativeName", "ExtendedKeyUsage", "IdentityFile", "CertificateFile", "KnownHostsFile", "JumpHost", "Member", "Health", "ControlPlane"];
         Assert.Empty(typeof(EtcdTopology).Assembly.GetExportedTypes().SelectMany(type => type.GetProperties())

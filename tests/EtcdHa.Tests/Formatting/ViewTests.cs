@@ -17,7 +17,7 @@ public sealed class ViewTests : IDisposable
     [InlineData("dial tcp 10.0.0.7:2379: connect: connection refused")]
     [InlineData("context deadline exceeded (connecting to 10.0.0.7:2379)")]
     [InlineData("server refused the client certificate (unknown ca): it was not signed by the CA that the other members of this cluster trust")]
-    public void The_reason_of_an_unhealthy_endpoint_is_whole(string error)
+    public void The_error_of_an_unhealthy_endpoint_is_not_truncated(string error)
     {
         string shown = Show(new EtcdEndpointHealth
         {
@@ -35,7 +35,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_second_view_shows_what_etcdctl_endpoint_status_does()
+    public void The_Status_view_shows_the_columns_of_etcdctl_endpoint_status()
     {
         string shown = _session.Invoke("""
             [EtcdHa.EtcdEndpointHealth] @{ Endpoint = 'https://10.0.0.7:2379'; Member = [EtcdHa.EtcdMember]::new('infra1', '10.0.0.7'); Healthy = $true
@@ -46,7 +46,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_finding_stands_beside_its_path_and_files_are_grouped_by_member()
+    public void A_finding_is_shown_beside_its_path_and_files_are_grouped_by_member()
     {
         string shown = Show(new EtcdFileCheck
         {
@@ -65,7 +65,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_difference_says_what_is_and_what_is_expected_also_in_a_narrow_window()
+    public void A_difference_shows_the_actual_and_expected_values_in_a_narrow_window()
     {
         string shown = Show(new EtcdDifference
         {
@@ -84,7 +84,7 @@ public sealed class ViewTests : IDisposable
 
     // PowerShell shows ToString() where it has no view, such as for the details inside an operation.
     [Fact]
-    public void A_result_as_text_says_whose_and_how_it_is()
+    public void A_result_as_text_shows_its_member_and_status()
     {
         EtcdFileCheck file = new() { Topology = Topology, Member = Member, HostName = "h", Path = "/p", IsExpected = true, Passed = true };
         EtcdMemberFiles files = new() { Topology = Topology, Member = Member, HostName = "h", Status = EtcdChange.Updated, Steps = [], IncludesCaKey = false, Duration = default };
@@ -139,7 +139,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void Where_a_run_was_interrupted_stands_below_its_command()
+    public void An_interrupted_run_shows_its_last_step_below_its_command()
     {
         EtcdRunJournal run = new()
         {
@@ -160,7 +160,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void What_is_wrong_with_a_host_has_its_remedy_on_the_next_line_and_what_passed_has_none()
+    public void A_failed_host_check_shows_its_remedy_on_the_next_line_and_other_checks_show_none()
     {
         EtcdHostCheck check = new()
         {
@@ -179,7 +179,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_step_says_what_changed_first_and_then_why()
+    public void A_step_shows_the_change_first_and_then_the_reason()
     {
         const string path = "/etc/kubernetes/pki/etcd";
         string shown = Show(new EtcdStepResult { Action = "Create directory", Target = path, Change = EtcdChange.Updated, Reason = "mode 0777, desired 0755", Mode = "0755" });
@@ -187,7 +187,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_kubelet_is_one_line_with_its_generation_and_runtime()
+    public void A_kubelet_service_is_one_row_with_its_version_and_runtime()
     {
         string shown = Show(new EtcdKubeletService
         {
@@ -210,7 +210,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void An_image_on_a_host_is_shown_whole()
+    public void A_host_image_is_shown_without_truncation()
     {
         string shown = Show(new EtcdHostImage
         {
@@ -228,7 +228,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void A_topology_shows_what_is_set_and_leaves_out_what_is_not()
+    public void A_topology_shows_only_the_settings_that_are_set()
     {
         string shown = Show(Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "8589934592")] });
         Assert.Matches(@"Members +: infra1=10\.0\.0\.7", shown);
@@ -237,7 +237,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void Client_files_and_member_ids_are_tables()
+    public void Client_files_and_member_identities_are_shown_as_tables()
     {
         string files = Show(new EtcdClientFiles
         {
@@ -268,7 +268,7 @@ public sealed class ViewTests : IDisposable
     }
 
     [Fact]
-    public void Certificates_say_whose_they_are()
+    public void Certificates_are_shown_under_the_folder_of_their_member()
     {
         string shown = Show(Certificate("etcd/server", Path.Combine(Path.GetTempPath(), "infra1", "pki", "etcd", "server.crt")));
         Assert.Matches(@"Folder: .*infra1.pki", shown);

@@ -20,7 +20,7 @@ public sealed partial class HelpTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [Fact]
-    public void The_manifest_names_exactly_the_cmdlets_there_are()
+    public void The_manifest_exports_exactly_the_existing_cmdlets()
     {
         string[] classes =
         [

@@ -27,7 +27,7 @@ public class ImportTests
     }
 
     [Fact]
-    public void Removing_importing_again_and_forcing_work()
+    public void The_module_works_after_removal_reimport_and_a_forced_import()
     {
         using var session = new PowerShellSession();
         session.Invoke(UseCore).RequireNoErrors();
@@ -55,7 +55,7 @@ public class ImportTests
     [Theory]
     [InlineData("Renci.SshNet")]
     [InlineData("YamlDotNet")]
-    public void A_session_that_holds_another_version_keeps_it_and_the_core_has_its_own(string name)
+    public void Another_version_of_a_dependency_in_the_session_does_not_conflict_with_the_core(string name)
     {
         using var session = new PowerShellSession();
         session.Invoke(UseCore).RequireNoErrors();
@@ -78,7 +78,7 @@ public class ImportTests
     }
 
     [Fact]
-    public void Every_dependency_of_the_core_is_in_its_folder_or_in_NET()
+    public void Every_dependency_of_the_core_is_shipped_or_is_part_of_the_runtime()
     {
         string framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         string[] missing =

@@ -31,21 +31,21 @@ public partial class ErrorTextTests
         id => Assert.True(Used.Contains(id), $"'{id}' is never thrown"));
 
     [Fact]
-    public void No_text_asks_for_an_argument_that_is_not_given() => Assert.All(ThrownErrors().Where(e => e.Arguments is not null), error =>
+    public void No_text_has_a_placeholder_without_an_argument() => Assert.All(ThrownErrors().Where(e => e.Arguments is not null), error =>
     {
         int desired = Math.Max(Wanted(Texts[error.Id]), Wanted(Texts[error.Id + ".Action"]));
         Assert.True(desired <= error.Arguments, $"{error.File}: '{error.Id}' wants {desired} arguments, gets {error.Arguments}");
     });
 
     [Fact]
-    public void No_argument_is_given_that_neither_text_shows() => Assert.All(Texts.Keys.Where(key => !key.Contains('.')), id =>
+    public void No_message_and_action_pair_skips_a_placeholder_number() => Assert.All(Texts.Keys.Where(key => !key.Contains('.')), id =>
     {
         HashSet<int> shown = [.. Placeholders(Texts[id]), .. Placeholders(Texts[id + ".Action"])];
         Assert.True(shown.SetEquals(Enumerable.Range(0, shown.Count)), $"'{id}' skips an argument");
     });
 
     [Fact]
-    public void Texts_end_as_sentences_or_with_a_command_or_what_another_program_said() => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
+    public void Every_text_ends_with_punctuation_a_placeholder_or_a_command() => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
 
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
 

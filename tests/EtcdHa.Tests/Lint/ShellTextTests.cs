@@ -9,7 +9,7 @@ public sealed partial class ShellTextTests
     private static readonly string Core = Path.Combine(BuiltModule.Root, "src/EtcdHa.Core");
 
     [Fact]
-    public void Only_RemoteShell_contains_a_call_of_the_transport() => Assert.Equal(
+    public void Only_RemoteShell_calls_the_transport() => Assert.Equal(
         ["Transport/Shell/RemoteShell.cs"],
         Sources(Core).Where(file => !file.StartsWith("Transport/Ssh/", StringComparison.Ordinal) && TransportUse().IsMatch(File.ReadAllText(Path.Combine(Core, file)))));
 

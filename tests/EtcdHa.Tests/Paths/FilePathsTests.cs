@@ -58,7 +58,7 @@ public sealed class FilePathsTests : IDisposable
     [InlineData("odd[1].yaml -Literal", "odd[1].yaml")]
     [InlineData("new/staging/ -New", "new/staging")]
     [InlineData("odd[2] -New", "odd[2]")]
-    public void A_relative_path_starts_at_the_sessions_location(string arguments, string expected) => Assert.Equal(
+    public void A_relative_path_is_resolved_against_the_PowerShell_location(string arguments, string expected) => Assert.Equal(
         expected.Split(' ').Select(name => Path.GetFullPath(name, _folder.FullName)),
         _session.Invoke("Resolve-TestPath " + arguments).RequireNoErrors().As<string>());
 
@@ -70,6 +70,6 @@ public sealed class FilePathsTests : IDisposable
     [InlineData("env:PATH", "PathNotFileSystem")]
     [InlineData("nodrive:/x", "PathNotFileSystem")]
     [InlineData("nodrive:/x -New", "PathNotFileSystem")]
-    public void What_is_no_file_is_refused(string arguments, string id) =>
+    public void A_missing_path_or_a_path_outside_the_file_system_is_refused(string arguments, string id) =>
         Assert.StartsWith(id + ",", Assert.Single(_session.Invoke("Resolve-TestPath " + arguments).Errors).FullyQualifiedErrorId);
 }

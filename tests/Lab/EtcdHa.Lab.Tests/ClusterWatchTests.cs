@@ -8,7 +8,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
     [LabFact]
-    public async Task Where_nothing_happens_it_sees_nothing()
+    public async Task A_healthy_cluster_shows_no_outage_and_no_failed_write()
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
@@ -19,7 +19,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task One_member_that_stops_is_seen_and_the_others_take_the_writes()
+    public async Task A_stopped_member_is_detected_and_writes_still_succeed()
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 

@@ -11,7 +11,7 @@ public sealed class LifecycleTests(OwnClusters clusters)
 
     [LabFact]
     [Smoke]
-    public async Task A_cluster_from_the_guides_pipeline_keeps_its_data_through_renewal_replacement_backup_and_restore()
+    public async Task A_cluster_from_the_guide_keeps_its_data_through_renewal_replacement_backup_and_restore()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         (LabHost failed, LabHost spare) = (hosts[2], hosts[3]);

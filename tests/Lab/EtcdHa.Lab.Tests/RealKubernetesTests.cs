@@ -56,7 +56,7 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    public void Kubectl_reads_the_restored_objects_after_a_drill_a_rollback_a_rebuild_and_the_restore_of_the_last_member()
+    public void Kubectl_reads_the_restored_objects_after_a_drill_rollback_rebuild_and_single_member_restore()
     {
         const string Restore = "Restore-EtcdCluster -ClusterName 'infra0,infra1,infra2'";
         TimeSpan timeout = TimeSpan.FromMinutes(10);
@@ -103,7 +103,7 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    public void A_rollback_to_before_a_change_of_the_encryption_key_is_refused_and_can_be_undone_if_it_was_forced()
+    public void A_rollback_across_an_encryption_key_change_is_refused_and_can_be_undone_if_it_was_forced()
     {
         const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName infra0 -Rollback";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
@@ -190,7 +190,7 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    public void A_restore_starts_an_API_server_whose_kubelet_started_during_the_outage_and_reports_a_stopped_kubelet()
+    public void A_restore_starts_a_crashing_API_server_and_reports_a_stopped_kubelet()
     {
         const string Restore = "T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
         const string Stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver";
@@ -222,7 +222,7 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
-    public void K1_A_member_in_the_crash_back_off_of_a_real_kubelet_is_restarted_once_the_cause_is_fixed()
+    public void A_member_in_the_crash_back_off_of_a_real_kubelet_is_restarted_once_the_cause_is_fixed()
     {
         LabHost host = LabEnvironment.Hosts()[2];
         using var lab = RealLab.Start();

@@ -39,7 +39,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void The_one_member_that_kept_its_data_is_the_source_and_is_not_repaired_without_a_question()
+    public void The_only_member_that_kept_its_data_is_the_restore_source_and_its_repair_is_conditional()
     {
         ClusterFacts facts = Emptied(Healthy, 300);
         facts = facts with
@@ -55,7 +55,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void A_majority_without_the_UID_key_does_not_overrule_a_member_without_a_question()
+    public void If_the_majority_lacks_the_UID_key_the_repair_of_the_differing_member_is_conditional()
     {
         ClusterFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Records = [] }), 300) with
         {
@@ -67,7 +67,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void Without_a_quorum_the_survivor_of_an_empty_bootstrap_comes_after_the_backup_and_needs_an_answer()
+    public void Without_a_quorum_the_survivor_of_an_empty_bootstrap_is_a_conditional_source_after_the_backup()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
 
@@ -90,7 +90,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void A_read_only_cluster_below_its_backup_has_lost_data()
+    public void A_read_only_cluster_with_a_lower_revision_than_its_backup_has_lost_data()
     {
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
         ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
@@ -120,7 +120,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void A_snapshot_with_only_the_same_addresses_comes_last_and_needs_an_answer()
+    public void A_snapshot_that_matches_only_by_address_is_a_conditional_last_option()
     {
         SavedSnapshot unknown = new(Snapshot("unknown.db", 900) with { ClusterUid = null, Members = [Member("77")] });
 

@@ -19,21 +19,21 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Theory]
     [Soak]
     [MemberData(nameof(Situations))]
-    public void Every_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation)
+    public void Every_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(string unfinished, string workstation)
         => Check(StatesOfThree(unfinished, workstation), MaxCommands);
 
     [Theory]
     [Integration]
     [MemberData(nameof(Situations))]
-    public void Every_seventh_state_of_three_members_is_guarded_and_has_a_way_out(string unfinished, string workstation)
+    public void Every_seventh_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(string unfinished, string workstation)
         => Check(Tier.Sample(StatesOfThree(unfinished, workstation), 7), MaxCommands);
 
     [Fact]
-    public void A_sample_of_the_states_of_three_members_is_guarded_and_has_a_way_out() => Check(Sample(1_000, members: 3), MaxCommands);
+    public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice() => Check(Sample(1_000, members: 3), MaxCommands);
 
     [Fact]
     [Integration]
-    public void A_sample_of_the_states_of_five_members_is_guarded_and_has_a_way_out() => Check(Sample(10_000, members: 5), MaxCommands + 2);
+    public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice() => Check(Sample(10_000, members: 5), MaxCommands + 2);
 
     private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation) => ModelCluster.AllOfThree()
         .Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation)));

@@ -34,7 +34,7 @@ public sealed class FindingTests
     [InlineData(3, AtRisk)]
     [InlineData(200, Degraded)]
     [InlineData(300, Ok)]
-    public void The_disk_needs_room_for_the_log_and_a_second_database(long freeMiB, EtcdClusterState expected) => Assert.Equal(
+    public void The_disk_needs_free_space_for_the_WAL_and_a_second_database(long freeMiB, EtcdClusterState expected) => Assert.Equal(
         expected,
         ClusterStatus.Of(WithHosts(Healthy, h => h with { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 })).State);
 
@@ -84,7 +84,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void D12_A_comparison_that_etcd_refuses_is_not_Ok_and_the_error_is_quoted()
+    public void A_comparison_that_etcd_refuses_is_not_Ok_and_the_error_is_quoted()
     {
         EtcdFinding finding = Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown), Degraded);
 
@@ -104,12 +104,12 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void D1_Without_a_majority_no_command_is_recommended_that_discards_data() => Assert.All(
+    public void Without_a_majority_no_command_is_recommended_that_discards_data() => Assert.All(
         Problem(Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority), AtRisk).Actions,
         action => Assert.Empty(action.Command));
 
     [Fact]
-    public void D1_Without_a_majority_no_member_is_repaired_because_its_copy_would_decide_which_data_wins()
+    public void Without_a_majority_no_member_is_repaired_because_its_copy_would_decide_which_data_wins()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
 
@@ -119,7 +119,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void Data_of_another_cluster_ID_is_not_replaced_without_a_question_if_its_age_is_unknown()
+    public void Replacing_data_with_another_cluster_ID_is_conditional_if_its_age_is_unknown()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Older, Pod.Exited)]));
 
@@ -130,7 +130,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void A_member_that_was_stopped_on_purpose_is_started_only_after_a_question() => Assert.Equal(
+    public void A_member_that_was_stopped_on_purpose_is_started_only_if_its_maintenance_is_finished() => Assert.Equal(
         EtcdActionCondition.MaintenanceIsFinished, Assert.Single(ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Stopped }]))).NextSteps).Condition);
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void A_held_change_to_an_older_patch_release_is_finished_with_that_release()
+    public void An_unfinished_change_to_an_older_patch_release_is_finished_with_that_release()
     {
         ClusterFacts facts = WithLastHost(Healthy, h => h with
         {
@@ -221,7 +221,7 @@ public sealed class FindingTests
     [InlineData(nameof(MemberAction.Remove), "infra1", null, null)]
     [InlineData(nameof(MemberAction.Remove), "infra2; Remove-Item ~ -Recurse", null, null)]
     [InlineData(nameof(MemberAction.Repair), "infra2", "10.0.0.9; Remove-Item ~ -Recurse", null)]
-    public void A_recorded_change_is_recommended_only_if_it_is_valid_and_fits_the_member_list(
+    public void A_recorded_change_is_recommended_only_if_it_is_valid_and_matches_the_member_list(
         string action, string member, string? address, string? arguments)
     {
         string recorded = new MemberChangeRecord(Enum.Parse<MemberAction>(action), member, address).ToJson();
@@ -312,7 +312,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void D15_Without_a_quorum_the_remedy_of_a_member_is_not_a_repair() => Assert.All(
+    public void Without_a_quorum_the_remedy_for_each_member_is_a_restore_and_not_a_repair() => Assert.All(
         MemberStatuses.Of(ModelFacts.Of(new([Up, Wiped, Wiped]))),
         member =>
         {
@@ -321,7 +321,7 @@ public sealed class FindingTests
         });
 
     [Fact]
-    public void U6_An_unreachable_host_has_both_actions_and_the_question_that_decides()
+    public void An_unreachable_host_gets_one_action_in_case_it_can_return_and_one_in_case_it_is_gone()
     {
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited, IsReachable: false)])));
 
@@ -381,7 +381,7 @@ public sealed class FindingTests
 
     // Without --data-dir, etcd keeps its data in its working directory. https://github.com/kubernetes-retired/etcdadm/issues/379
     [Fact]
-    public void A_service_with_an_expired_certificate_and_its_data_elsewhere_is_not_called_uninstalled()
+    public void A_service_with_an_expired_certificate_and_its_data_elsewhere_is_not_reported_as_uninstalled()
     {
         DateTimeOffset issued = ModelFacts.Now.AddDays(-2);
         ClusterFacts facts = WithoutClusterId(EtcdManager.Systemd, h => h with
@@ -400,7 +400,7 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void An_installation_whose_members_run_without_a_first_quorum_is_called_unfinished()
+    public void An_installation_whose_members_run_without_a_first_quorum_is_reported_as_unfinished()
     {
         EtcdFinding finding = ClusterDiagnosis.Of(WithoutClusterId(EtcdManager.EtcdHa, h => h))[0];
 

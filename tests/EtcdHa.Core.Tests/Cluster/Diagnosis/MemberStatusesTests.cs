@@ -57,7 +57,7 @@ public sealed class MemberStatusesTests
     [Theory]
     [InlineData("discovery failed: couldn't find local name \"infra2\" in the initial cluster configuration")]
     [InlineData("discovery failed: error validating peerURLs {ClusterID:c Members:[]}: member count is unequal")]
-    public void Fault51_A_learner_that_starts_with_a_wrong_initial_cluster_is_told_from_what_etcd_says_and_joins_anew(string log)
+    public void Fault51_A_learner_with_a_wrong_initial_cluster_is_StartFailed_and_the_etcd_log_is_quoted(string log)
     {
         EtcdQuorumMember learner = Down with { Name = "2", IsLearner = true };
 
@@ -68,7 +68,7 @@ public sealed class MemberStatusesTests
     }
 
     [Fact]
-    public void Fault53_A_member_that_others_removed_and_its_host_starts_for_ever_is_named()
+    public void Fault53_A_removed_member_whose_host_keeps_starting_etcd_is_reported_as_Removed()
     {
         EtcdMemberStatus found = MemberStatuses.Of(View(null, Host(2)), Member, null, "");
 
@@ -78,7 +78,7 @@ public sealed class MemberStatusesTests
     [Theory]
     [InlineData("tocommit(317) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?")]
     [InlineData("discovery failed: member 2 has already been bootstrapped")]
-    public void Fault54_Data_that_was_wiped_is_told_from_what_etcd_says_and_a_start_is_no_remedy(string log)
+    public void Fault54_A_member_whose_etcd_log_shows_wiped_data_is_reported_as_DataLost(string log)
     {
         EtcdMemberStatus found = MemberStatuses.Of(View(Down, Host(2)), Member, Down, log);
 
@@ -87,7 +87,7 @@ public sealed class MemberStatusesTests
     }
 
     [Fact]
-    public void A_member_that_only_the_cluster_has_is_removed_by_its_ID()
+    public void A_member_that_only_the_cluster_lists_is_reported_as_NotInTopology_with_its_ID()
     {
         EtcdQuorumMember entry = Down with { Name = "web", Id = "5a", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
 
@@ -97,7 +97,7 @@ public sealed class MemberStatusesTests
     }
 
     [Fact]
-    public void How_far_a_learner_is_behind_is_told()
+    public void The_status_of_a_learner_shows_its_lag_behind_the_leader()
     {
         EtcdQuorumMember learner = Down with { IsLearner = true, Health = Follows };
         EtcdQuorumMember leader = Down with { Name = "infra0", IsLeader = true, Health = Follows with { RaftIndex = 120 } };

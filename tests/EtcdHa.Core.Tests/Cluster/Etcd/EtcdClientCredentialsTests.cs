@@ -11,7 +11,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public void Text_that_is_no_pem_is_refused_by_what_it_should_have_been()
+    public void Invalid_PEM_input_is_refused_with_the_error_for_the_CA_or_certificate_or_key()
     {
         (string certificate, string key) = _ca.Issue("client");
         (_, string otherKey) = _ca.Issue("client");
@@ -24,7 +24,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
     }
 
     [Fact]
-    public void Every_form_of_key_that_openssl_and_kubeadm_write_is_read()
+    public void Keys_in_SEC1_and_PKCS8_format_are_both_loaded()
     {
         (string certificate, string sec1) = _ca.Issue("client");
         using var key = ECDsa.Create();
@@ -66,7 +66,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
 
     // Go accepts any certificate of its pool as the end of a chain, and so does etcd.
     [Fact]
-    public void B01_A_CA_that_another_one_signed_is_trusted_by_itself()
+    public void An_intermediate_CA_is_trusted_without_its_root()
     {
         using var intermediate = new TestCa(_ca);
         using var namesake = new TestCa(_ca);
@@ -79,7 +79,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
     }
 
     [Fact]
-    public void B01_What_stands_above_a_trusted_CA_does_not_matter()
+    public void The_path_length_limit_of_a_root_above_the_trusted_CA_is_ignored()
     {
         using var root = new TestCa(pathLength: 0);
         using var intermediate = new TestCa(root);

@@ -23,7 +23,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task Etcd_3_3_tells_neither_applied_index_nor_size_in_use()
+    public async Task Etcd_3_3_reports_neither_the_applied_index_nor_the_size_in_use()
     {
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -39,7 +39,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task Etcd_3_6_tells_quota_storage_version_and_size_in_use()
+    public async Task Etcd_3_6_reports_the_quota_and_storage_version_and_size_in_use()
     {
         var status = new StatusResponse { Header = Header, Version = "3.6.5", DbSize = 20480, DbSizeInUse = 16384, RaftAppliedIndex = 7, IsLearner = true, Leader = 1 };
 
@@ -59,14 +59,14 @@ public sealed class EtcdGenerationTests : IDisposable
     [Theory]
     [InlineData(StatusCode.FailedPrecondition, false)]
     [InlineData(StatusCode.InvalidArgument, true)]
-    public async Task Whether_users_must_log_in_is_told_by_every_etcd(StatusCode answer, bool isOn)
+    public async Task The_authentication_status_is_derived_from_the_status_code_of_Authenticate(StatusCode answer, bool isOn)
     {
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object> { [ScriptedEtcd.Authenticate] = answer });
         Assert.Equal(isOn, await new EtcdHealthClient().CallAsync(etcd.Endpoint, _credentials, VersionChange.IsAuthenticationOn));
     }
 
     [Fact]
-    public async Task An_etcd_that_does_not_tell_whether_users_must_log_in_is_not_taken_for_one_without()
+    public async Task An_unknown_authentication_status_is_an_error_and_does_not_count_as_disabled()
     {
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>());
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
@@ -75,7 +75,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_server_does_not_offer_is_no_error()
+    public async Task A_member_is_healthy_if_its_Status_and_Alarm_methods_are_unimplemented()
     {
         EtcdEndpointHealth row = await CheckAsync(new() { [ScriptedEtcd.Range] = new RangeResponse { Header = Header } });
 
@@ -84,7 +84,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task An_alarm_list_that_fails_is_not_one_that_is_not_offered()
+    public async Task A_member_is_unhealthy_if_fetching_its_alarm_list_fails()
     {
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -97,7 +97,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task A_status_without_a_header_has_no_ids()
+    public async Task A_status_without_a_header_has_no_IDs()
     {
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -110,7 +110,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_member_says_is_no_order_to_a_terminal_and_its_sizes_are_sizes()
+    public async Task Control_characters_and_negative_sizes_are_dropped_from_a_status_response()
     {
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -131,7 +131,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task Learners_are_told_where_there_are_some()
+    public async Task The_member_list_marks_learners_and_drops_control_characters_from_names()
     {
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
         {

@@ -45,7 +45,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_client_is_taken_by_client_port_and_peer_port_alike_and_that_of_another_CA_of_the_same_name_by_neither()
+    public async Task Client_and_peer_ports_accept_the_own_CA_and_refuse_another_CA_with_the_same_name()
     {
         using var other = new TestCa();
         using EtcdClientCredentials own = _ca.Client();
@@ -63,7 +63,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task Members_are_listed_by_any_of_them()
+    public async Task A_member_returns_the_full_member_list_with_names_and_client_URLs()
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
@@ -76,7 +76,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task Fault46_A_member_that_hangs_is_given_up_after_5_s_and_another_one_takes_the_leadership()
+    public async Task Fault46_A_leadership_transfer_to_a_hung_member_fails_and_one_to_another_member_succeeds()
     {
         using EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
@@ -94,7 +94,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_stopped_member_is_named_and_without_quorum_the_status_is_still_there()
+    public async Task A_stopped_member_is_unhealthy_and_the_last_member_reports_its_status_without_a_quorum()
     {
         using EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
@@ -139,7 +139,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task B43_A_learner_is_healthy_and_says_how_far_it_is()
+    public async Task A_learner_is_healthy_and_reports_its_Raft_index()
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
@@ -165,7 +165,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_client_certificate_of_another_ca_is_refused_with_the_reason()
+    public async Task A_client_certificate_of_another_CA_is_refused_with_the_reason()
     {
         using var other = new TestCa();
         using EtcdClientCredentials credentials = _ca.Client(clientCa: other);
@@ -178,7 +178,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task An_expired_client_certificate_is_refused_with_the_day()
+    public async Task An_expired_client_certificate_is_refused_with_its_expiry_date()
     {
         using EtcdClientCredentials credentials = _ca.Client(notAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
@@ -201,7 +201,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     private static void ApproveRefusal(string error) => Wording.Approve(Regex.Replace(error, @" \([a-z ]+\)(?=:)", ""));
 
     [Fact]
-    public async Task Fault12_An_expired_server_certificate_is_named_with_the_day()
+    public async Task Fault12_An_expired_server_certificate_is_reported_with_its_expiry_date()
     {
         using EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster expired = await TestEtcdCluster.StartAsync(
@@ -211,7 +211,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_connection_dialled_in_another_way_is_verified_against_the_client_url_and_closed_afterwards()
+    public async Task A_tunneled_connection_is_verified_against_the_client_URL_and_closed_afterwards()
     {
         using EtcdClientCredentials credentials = _ca.Client();
         await using var relay = TestListener.Relay(_cluster.Addresses[0], 2379);
@@ -231,7 +231,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task B44_A_client_that_may_read_nothing_still_sees_a_healthy_member()
+    public async Task A_client_without_read_permission_still_sees_a_healthy_member()
     {
         using EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster single = await TestEtcdCluster.StartAsync(_ca, size: 1);

@@ -33,7 +33,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_port_nobody_listens_on_is_refused_at_once()
+    public async Task A_closed_port_is_reported_as_connection_refused()
     {
         using var unused = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         unused.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -46,7 +46,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_peer_that_accepts_and_stays_silent_costs_the_timeout_and_no_more()
+    public async Task A_peer_that_never_answers_the_TLS_handshake_is_reported_at_the_timeout()
     {
         await using var silent = TestListener.Start(StaySilentAsync);
 
@@ -58,7 +58,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_peer_that_falls_silent_after_the_handshake_costs_the_timeout_and_no_more()
+    public async Task A_peer_that_is_silent_after_the_TLS_handshake_is_reported_at_the_timeout()
     {
         await using TestListener silent = Tls(acceptClient: true, StaySilentAsync);
 
@@ -119,7 +119,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_that_does_not_say_whether_it_connects_costs_the_timeout_and_no_more()
+    public async Task A_connection_attempt_that_hangs_is_reported_at_the_timeout()
     {
         EtcdEndpoint silent = new(new Uri("https://10.0.0.6:2379"), async (_, _, stop) =>
         {
@@ -162,7 +162,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_server_without_http2_is_not_an_etcd()
+    public async Task A_server_without_HTTP2_is_reported()
     {
         await using TestListener http1 = Tls(acceptClient: true, (_, _) => Task.CompletedTask, alpn: false);
 
@@ -173,7 +173,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_common_name_does_not_stand_in_for_an_alternative_name()
+    public async Task A_server_certificate_with_a_matching_common_name_but_no_SAN_is_rejected()
     {
         await using TestListener nameless = Tls(acceptClient: true, (_, _) => Task.CompletedTask, hosts: null);
 
@@ -186,11 +186,11 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [InlineData(SocketError.HostUnreachable, "dial tcp [fd00::6]:2379: connect: no route to host")]
     [InlineData(SocketError.NetworkUnreachable, "dial tcp [fd00::6]:2379: connect: network is unreachable")]
     [InlineData(SocketError.TimedOut, "dial tcp [fd00::6]:2379: connect: connection timed out")]
-    public void A_dial_that_fails_is_told_in_gos_words(SocketError error, string expected) =>
+    public void A_connection_failure_is_reported_in_the_wording_of_Go(SocketError error, string expected) =>
         Assert.Equal(expected, ConnectionFault.OfDial(new SocketException((int)error), "fd00::6", 2379));
 
     [Fact]
-    public void A_name_nobody_knows_and_a_lookup_that_takes_too_long_are_told_apart()
+    public void An_unknown_host_name_and_a_DNS_timeout_have_different_messages()
     {
         Assert.Equal("lookup etcd-0: no such host", ConnectionFault.OfLookup(new SocketException((int)SocketError.HostNotFound), "etcd-0"));
         Assert.Equal("context deadline exceeded (looking up etcd-0)", ConnectionFault.OfLookup(new OperationCanceledException(), "etcd-0"));
@@ -200,7 +200,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [InlineData("http://10.0.0.6:2379")]
     [InlineData("https://10.0.0.6:2379/health")]
     [InlineData("https://user@10.0.0.6:2379")]
-    public void A_url_that_is_not_of_a_client_port_is_refused(string url)
+    public void An_endpoint_URL_without_HTTPS_or_with_a_path_or_user_is_refused(string url)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => new EtcdEndpoint(new Uri(url)));
 

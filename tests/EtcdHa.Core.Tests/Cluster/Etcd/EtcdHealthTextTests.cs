@@ -26,11 +26,11 @@ public sealed partial class EtcdHealthTextTests
     [InlineData(-1_500_000_000, "-1.5s")]
     [InlineData(long.MaxValue, "2562047h47m16.854775807s")]
     [InlineData(long.MinValue, "-2562047h47m16.854775808s")]
-    public void A_duration_is_written_as_go_writes_it(long nanoseconds, string expected) =>
+    public void A_duration_is_formatted_as_Go_formats_it(long nanoseconds, string expected) =>
         Assert.Equal(expected, EtcdHealthText.Duration(nanoseconds));
 
     [Fact]
-    public void A_time_span_is_written_to_its_tick()
+    public void A_TimeSpan_is_formatted_with_full_precision()
     {
         Assert.Equal("12.1ms", EtcdHealthText.Duration(TimeSpan.FromMilliseconds(12.1)));
         Assert.Equal("100ns", EtcdHealthText.Duration(TimeSpan.FromTicks(1)));
@@ -82,7 +82,7 @@ public sealed partial class EtcdHealthTextTests
     [InlineData("etcd-3.4.23/noquorum-endpoint-health-json.txt")]
     [InlineData("etcd-3.5.30/noquorum-endpoint-health-json.txt")]
     [InlineData("etcd-3.5.30/nospace-endpoint-health-json.txt")]
-    public void Every_duration_etcdctl_wrote_is_written_the_same_again(string golden)
+    public void Every_duration_in_real_etcdctl_output_is_reproduced_exactly(string golden)
     {
         string[] texts = [.. Took().Matches(Golden.Text(golden)).Select(match => match.Groups[1].Value)];
 
@@ -94,7 +94,7 @@ public sealed partial class EtcdHealthTextTests
     [InlineData("etcd-3.4.23/endpoint-status")]
     [InlineData("etcd-3.5.30/endpoint-status")]
     [InlineData("etcd-3.5.30/nospace-endpoint-status")]
-    public void Ids_and_sizes_of_the_status_are_written_as_etcdctl_writes_them(string golden)
+    public void IDs_and_sizes_of_the_status_are_written_as_etcdctl_writes_them(string golden)
     {
         string json = Golden.Text(golden + "-json.txt").Split('\n').Single(line => line.StartsWith("[{", StringComparison.Ordinal));
         using var rows = JsonDocument.Parse(json);
@@ -114,7 +114,7 @@ public sealed partial class EtcdHealthTextTests
     }
 
     [Fact]
-    public void An_id_has_no_zeros_in_front() => Assert.Equal("f4b8d9506752fd3", EtcdIds.Hex(1102130205020205011));
+    public void An_ID_has_no_leading_zeros() => Assert.Equal("f4b8d9506752fd3", EtcdIds.Hex(1102130205020205011));
 
     private static EtcdEndpointHealth Read(string line)
     {

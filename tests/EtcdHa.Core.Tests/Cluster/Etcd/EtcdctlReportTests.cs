@@ -34,7 +34,7 @@ public sealed partial class EtcdctlReportTests
 
     [Theory]
     [MemberData(nameof(V3Goldens))]
-    public void Every_endpoint_health_of_a_real_etcdctl_is_written_the_same_again(string version, string file)
+    public void The_endpoint_health_output_of_a_real_etcdctl_is_reproduced_exactly(string version, string file)
     {
         (string[] lines, int exitCode) = Read($"{version}/{file}");
         EtcdHealthOutput output = lines[0].StartsWith("[{", StringComparison.Ordinal) ? EtcdHealthOutput.Json
@@ -58,7 +58,7 @@ public sealed partial class EtcdctlReportTests
     [Theory]
     [InlineData("v2-cluster-health.txt")]
     [InlineData("degraded-v2-cluster-health.txt")]
-    public void Every_cluster_health_of_a_real_etcdctl_is_written_the_same_again(string file)
+    public void The_cluster_health_output_of_a_real_etcdctl_is_reproduced_exactly(string file)
     {
         (string[] lines, int exitCode) = Read("etcd-3.4.23/" + file);
         // The rows are in the topology's order, not in ID order. A member that does not answer has only its computed ID.
@@ -95,7 +95,7 @@ public sealed partial class EtcdctlReportTests
     }
 
     [Fact]
-    public void Members_are_in_the_order_of_their_ids_as_numbers()
+    public void Members_are_sorted_by_the_numeric_value_of_their_IDs()
     {
         EtcdEndpointHealth[] rows = [.. new[] { "b937cfc18d888873", "f4b8d9506752fd3", "abab6ce480e29c16" }.Select(id => Row(id) with { MemberId = id, Healthy = true })];
 
@@ -103,7 +103,7 @@ public sealed partial class EtcdctlReportTests
     }
 
     [Fact]
-    public void A_member_whose_id_nobody_can_know_goes_by_its_name()
+    public void A_member_whose_ID_is_unknown_is_shown_by_its_name()
     {
         EtcdTopology undecided = Cluster with { IsTokenGenerated = true };
         EtcdEndpointHealth row = Row("https://127.0.0.2:2379") with { Topology = undecided, Member = undecided.Members[0] };
@@ -127,7 +127,7 @@ public sealed partial class EtcdctlReportTests
     }
 
     [Fact]
-    public void Nothing_asked_is_not_healthy()
+    public void A_report_without_endpoints_has_a_failing_exit_code()
     {
         Assert.Equal((1, 5), (EtcdctlReport.V3([], EtcdHealthOutput.Simple).ExitCode, EtcdctlReport.V2([]).ExitCode));
         Assert.Equal("[]", EtcdctlReport.V3([], EtcdHealthOutput.Json).OutputLines[0]);
@@ -135,7 +135,7 @@ public sealed partial class EtcdctlReportTests
     }
 
     [Fact]
-    public void Json_is_escaped_as_go_escapes_it_and_reads_back()
+    public void JSON_is_escaped_as_Go_escapes_it_and_can_be_parsed_again()
     {
         const string error = "a \"b\" \\ <c> & \u2028 \u00b5 \u0001 \t\r\n";
 

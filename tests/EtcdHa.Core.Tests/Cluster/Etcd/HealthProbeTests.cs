@@ -17,7 +17,7 @@ public sealed class HealthProbeTests : IDisposable
     public void Dispose() => _connections.Dispose();
 
     [Fact]
-    public async Task Without_ssh_the_client_port_is_dialled_and_the_row_names_its_member()
+    public async Task Without_SSH_the_client_port_is_dialed_directly_and_the_row_names_its_member()
     {
         var client = new Client();
         HealthProbe probe = Probe(client, null);
@@ -30,7 +30,7 @@ public sealed class HealthProbeTests : IDisposable
 
     // For example, a dead member advertises https://127.0.0.1:2379, where each host's own member answers.
     [Fact]
-    public async Task Another_member_that_answers_at_a_listed_member_s_URL_is_not_it()
+    public async Task A_listed_member_is_unhealthy_if_another_member_answers_at_its_URL()
     {
         HealthProbe probe = Probe(new Client { MemberId = "1" }, new FakeSshConnector(_ => new Transport()));
         async Task<EtcdEndpointHealth> AskAsync(string id) => await probe.CheckAsync(
@@ -42,7 +42,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Through_ssh_one_login_a_host_serves_every_round()
+    public async Task Through_SSH_one_connection_per_host_is_reused_for_every_check()
     {
         var client = new Client();
         var connector = new FakeSshConnector(_ => new Transport());
@@ -57,7 +57,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_that_cannot_be_reached_is_a_row_that_says_so_and_the_next_round_logs_in_anew()
+    public async Task A_lost_SSH_connection_gives_an_unhealthy_row_and_the_next_check_reconnects()
     {
         var transports = new Queue<Transport>([new Transport { IsLost = true }, new Transport()]);
         Transport lost = transports.Peek();
@@ -73,7 +73,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task From_one_host_one_login_leads_to_every_member()
+    public async Task Checks_from_one_host_share_one_SSH_connection_for_all_members()
     {
         var client = new Client();
         var transport = new Transport();
@@ -91,7 +91,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_that_all_are_asked_from_and_that_is_lost_is_logged_in_to_once_more()
+    public async Task A_lost_shared_SSH_connection_is_reopened_once_for_all_members()
     {
         var transports = new Queue<Transport>([new Transport { IsLost = true }, new Transport()]);
         var connector = new FakeSshConnector(_ => transports.Dequeue());
@@ -106,7 +106,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_login_that_takes_longer_than_the_time_is_a_row_and_a_later_round_has_it()
+    public async Task A_login_that_exceeds_the_timeout_gives_an_unhealthy_row_and_is_reused_by_the_next_check()
     {
         var connector = new SlowConnector();
         HealthProbe probe = Probe(new Client(), connector);
@@ -121,7 +121,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task The_member_has_what_the_login_left_of_the_time()
+    public async Task The_time_of_the_SSH_login_is_subtracted_from_the_timeout_of_the_check()
     {
         var client = new Client();
         var connector = new SlowConnector();
@@ -136,7 +136,7 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_cancels_gets_a_cancellation_and_no_row()
+    public async Task A_canceled_check_throws_and_returns_no_row()
     {
         HealthProbe probe = Probe(new Client(), new SlowConnector());
         using var cancel = new CancellationTokenSource();

@@ -21,7 +21,7 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public async Task While_a_question_runs_no_port_listens_on_the_workstation_for_it()
+    public async Task A_health_check_through_SSH_opens_no_listening_port_on_the_workstation()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         TaskCompletionSource requested = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -28,7 +28,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         [.. Topology.Members.Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(Topology)], [m.ClientUrl(Topology)], IsLearner: false))];
 
     [Fact]
-    public async Task Fault49_A_change_whose_answer_is_lost_is_seen_in_the_list_and_not_sent_again()
+    public async Task Fault49_A_learner_addition_whose_response_is_lost_is_not_sent_again()
     {
         ClusterView added = await ChangeAsync(new LearnerAdded(NewUrl), EtcdQuorumAction.Add, MakeAndLose);
 
@@ -37,7 +37,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Fault50_A_learner_that_votes_though_the_answer_was_lost_is_not_let_vote_again()
+    public async Task Fault50_A_promotion_whose_response_is_lost_is_not_sent_again()
     {
         Make(new LearnerAdded(NewUrl));
 
@@ -48,7 +48,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_is_done_already_is_not_sent_and_a_refusal_that_may_pass_is_tried_again()
+    public async Task A_refused_change_is_retried_and_a_completed_change_is_not_sent_again()
     {
         int refusals = 2;
         void Refuse(MemberChange change)
@@ -68,7 +68,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_change_that_etcd_goes_on_refusing_ends_with_its_reason()
+    public async Task A_change_that_etcd_keeps_refusing_fails_with_the_reason_from_etcd()
     {
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => ChangeAsync(
             new LearnerAdded(NewUrl), EtcdQuorumAction.Add,
@@ -80,7 +80,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(10_000)]
-    public async Task A_list_that_no_cluster_can_have_is_not_believed(int count)
+    public async Task A_member_list_with_an_impossible_size_counts_as_unknown(int count)
     {
         EtcdClusterMember[] lie = [.. Enumerable.Range(0, count).Select(i => new EtcdClusterMember($"{i:x}", "", [], [], IsLearner: false))];
         ClusterView view = await new ClusterObserver(Topology, new FakeHealth { Members = [.. lie] }, _hosts, TimeProvider.System)
@@ -90,7 +90,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_must_not_be_any_more_is_not_sent()
+    public async Task A_change_whose_precondition_no_longer_holds_is_refused()
     {
         var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new OperationSettings { StabilityPeriod = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
 
@@ -142,7 +142,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     };
 
     [Fact]
-    public async Task Data_is_the_same_only_where_hashes_of_one_revision_and_compaction_are()
+    public async Task Data_is_consistent_only_if_the_hashes_of_a_majority_match_at_the_same_revision()
     {
         // Each member is at a different revision. The hashes are compared at the lowest of them.
         Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
@@ -155,14 +155,14 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task D2_Members_that_never_get_the_newest_revision_do_not_have_the_same_data()
+    public async Task Members_that_never_reach_the_newest_revision_are_not_consistent()
     {
         Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
         Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
     }
 
     [Fact]
-    public async Task Fault80_Hashes_of_other_compactions_are_no_difference()
+    public async Task Fault80_Hashes_with_different_compact_revisions_do_not_count_as_inconsistent()
     {
         Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync((m, _) => new((uint)Newest(m), Newest(m), Newest(m))));
         int answers = 0;
@@ -170,7 +170,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_host_that_is_lost_while_data_is_compared_leaves_its_member_unknown_only()
+    public async Task A_host_that_is_lost_during_a_data_comparison_makes_only_its_own_member_Unknown()
         => Assert.Equal([Consistent, Unknown, Consistent], await CompareAsync((m, _) => m.Name == "infra1"
             ? throw new EtcdSshException(EtcdError.SshConnectionLost, "10.0.0.7") : new(7, 5, Newest(m))));
 

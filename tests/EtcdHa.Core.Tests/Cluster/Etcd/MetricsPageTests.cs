@@ -11,7 +11,7 @@ public sealed class MetricsPageTests
     private static readonly DateTimeOffset Started = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
 
     [Fact]
-    public void What_99_of_100_stay_below_lies_within_its_bucket_and_counts_from_an_earlier_page_of_the_same_process()
+    public void The_99th_percentile_is_interpolated_and_counts_from_an_earlier_page_of_the_same_process()
     {
         var earlier = new MetricsPage(Start + Buckets(100, 100, 100), Started.AddSeconds(10));
         string later = Start + Buckets(190, 198, 200);
@@ -26,7 +26,7 @@ public sealed class MetricsPageTests
     }
 
     [Fact]
-    public void Figures_above_their_limits_are_told_and_those_an_etcd_does_not_have_are_left_out()
+    public void Metrics_above_their_limits_fail_and_metrics_that_etcd_lacks_are_omitted()
     {
         string text = Start + """
             # HELP etcd_server_leader_changes_seen_total The number of leader changes seen.

@@ -43,7 +43,7 @@ public sealed class TlsFailureTests : IDisposable
     // A reset can discard the alert before the client reads it.
     [Integration]
     [Fact]
-    public async Task A_TLS_12_server_that_disconnects_on_the_client_certificate_has_refused_it()
+    public async Task A_TLS_1_2_server_that_disconnects_on_the_client_certificate_has_refused_it()
     {
         (string pem, string key) = _ca.Issue("localhost", ["127.0.0.1"]);
         using var certificate = X509Certificate2.CreateFromPem(pem, key);

@@ -11,7 +11,7 @@ public sealed class ClusterObserverTests
         Make.Topology(members: [new("infra0=10.0.0.6"), new("infra1=10.0.0.7"), new("infra2=10.0.0.8")]);
 
     [Fact]
-    public async Task B11_Two_endpoints_that_lead_to_one_member_count_once()
+    public async Task Two_endpoints_that_lead_to_one_member_count_once()
     {
         EtcdQuorumMember third = await UncountedAsync(memberId: "1", clusterId: "c");
 
@@ -22,7 +22,7 @@ public sealed class ClusterObserverTests
     [Theory]
     [InlineData("2")]
     [InlineData("7")]
-    public async Task A5_A_member_of_another_cluster_does_not_count(string memberId)
+    public async Task A_member_of_another_cluster_does_not_count(string memberId)
     {
         EtcdQuorumMember third = await UncountedAsync(memberId, clusterId: "d");
 

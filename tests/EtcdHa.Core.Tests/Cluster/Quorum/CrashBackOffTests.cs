@@ -22,7 +22,7 @@ public sealed class CrashBackOffTests
     [InlineData(Current, "running", false)]
     [InlineData(Current, "stopped", false)]
     [InlineData(Current, "forces a new cluster", false)]
-    public async Task The_kubelet_is_restarted_only_for_an_etcd_that_waits_in_the_back_off_and_may_start(string journal, string state, bool isRestarted)
+    public async Task The_kubelet_is_restarted_only_if_etcd_is_in_CrashLoopBackOff_and_is_safe_to_start(string journal, string state, bool isRestarted)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
         await using ClusterHosts hosts = cluster.Connections();

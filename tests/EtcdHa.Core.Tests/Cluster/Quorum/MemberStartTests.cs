@@ -21,7 +21,7 @@ public sealed class MemberStartTests
     [Theory]
     [InlineData(1, null)]
     [InlineData(2, "DataInconsistent")]
-    public async Task D2_A_stopped_member_is_not_restarted_and_its_data_is_compared_when_it_is_started(uint hash, string? expected)
+    public async Task A_stopped_member_is_not_restarted_and_its_data_is_compared_when_it_is_started(uint hash, string? expected)
     {
         await using TestCluster cluster = await InstalledAsync();
         var health = new FakeHealth { Leader = "infra1", Hash = (member, _) => new(member.Name == "infra0" ? hash : 1, 0, 1) };
@@ -43,7 +43,7 @@ public sealed class MemberStartTests
     }
 
     [Fact]
-    public async Task D15_A_restart_without_a_quorum_fails_if_no_etcd_process_appears()
+    public async Task A_restart_without_a_quorum_fails_if_no_etcd_process_appears()
     {
         await using TestCluster cluster = await InstalledAsync();
         var health = new FakeHealth { IsHealthy = (_, _) => false };
@@ -56,7 +56,7 @@ public sealed class MemberStartTests
     [Theory]
     [InlineData(false, "QuorumAtRisk", 0)]
     [InlineData(true, null, 1)]
-    public async Task AllowQuorumLoss_turns_the_refusal_beside_a_failed_member_into_a_warning(bool isAllowed, string? expected, int warnings)
+    public async Task With_a_failed_member_AllowQuorumLoss_turns_the_refusal_of_a_restart_into_a_warning(bool isAllowed, string? expected, int warnings)
     {
         await using TestCluster cluster = await InstalledAsync();
         cluster.StartEtcd("infra0");

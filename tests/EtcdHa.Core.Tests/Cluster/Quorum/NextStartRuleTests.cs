@@ -33,7 +33,7 @@ public sealed class NextStartRuleTests
     [InlineData("command: [etcd, --config-file, /config/forced.yaml]", Force)]
     [InlineData("command: [etcd], env: [{name: ETCD_CONFIG_FILE, value: /config/forced.yaml}]", Force)]
     [InlineData("command: [etcd, --config-file=/config/plain.yaml]", null)]
-    public async Task F02_Force_new_cluster_is_found_in_any_spelling(string container, string? expected)
+    public async Task Force_new_cluster_is_found_in_any_spelling(string container, string? expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/etcd/forced.yaml", "data-dir: /data\nforce-new-cluster: true\n");
@@ -52,7 +52,7 @@ public sealed class NextStartRuleTests
     [InlineData("/data", "/var/lib", "restored", Mismatch, Mismatch)]
     [InlineData("/var/lib/etcd", "/var/lib/etcd", "", Mismatch, Mismatch)]
     [InlineData("/data", "/var/lib/empty", "", Mismatch, null)]
-    public async Task F01_The_data_directory_is_resolved_through_the_volumes(
+    public async Task The_data_directory_is_resolved_through_the_volumes(
         string flag, string hostPath, string subPath, string? kept, string? replaced)
     {
         await using TestHost host = await TestHost.CreateAsync();
@@ -66,7 +66,7 @@ public sealed class NextStartRuleTests
     }
 
     [Fact]
-    public void F01_All_path_flags_are_host_paths()
+    public void All_path_flags_are_translated_to_host_paths()
     {
         ObservedPod pod = ObservedPod.Read(Pod(Command + ", --wal-dir=/data/log, --cert-file=/config/../config/a.crt, --key-file=/database/a.key]"))!;
         Assert.Equal(["/var/lib/etcd", "/var/lib/etcd/log", "/etc/etcd/a.crt", "/database/a.key"], pod.Flags.Select(f => f.Value));
@@ -80,7 +80,7 @@ public sealed class NextStartRuleTests
     [InlineData("/etc/fstab", "#/dev/sdb /var/lib/etcd ext4 defaults\n/dev/sdc /var/lib/et ext4 defaults\n\n/dev/sdd none swap sw\n", false, null)]
     [InlineData("/etc/fstab", "/dev/sda / ext4 defaults\n/dev/sdb /var/lib ext4 defaults\n", false, null)]
     [InlineData("/etc/systemd/system/var-lib-etcd.mount", "[Mount]\nWhat=/dev/sdb\nWhere=/var/lib/etcd\n", false, NotMounted)]
-    public async Task F13_A_configured_file_system_must_be_mounted(string file, string text, bool hasLog, string? expected)
+    public async Task A_configured_file_system_must_be_mounted(string file, string text, bool hasLog, string? expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(file, text);
@@ -95,7 +95,7 @@ public sealed class NextStartRuleTests
     [InlineData("$ARGS", "EnvironmentFiles=/etc/default/kubelet (ignore_errors=yes)", Node)]
     [InlineData("--bootstrap-kubeconfig /etc/node.conf", "", Node)]
     [InlineData("--config=/etc/standalone.yaml", "Environment=ARGS=--kubeconfig=/etc/node.conf", null)]
-    public async Task F17_A_kubelet_with_an_existing_kubeconfig_belongs_to_a_cluster(string arguments, string environment, string? expected)
+    public async Task A_kubelet_with_an_existing_kubeconfig_belongs_to_a_cluster(string arguments, string environment, string? expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/node.conf", "");

@@ -28,7 +28,7 @@ public sealed class QuorumGuardTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task F02_A_member_list_that_changed_during_a_restart_is_a_failure()
+    public async Task A_member_list_that_changed_during_a_restart_is_a_failure()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -44,7 +44,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task The_old_manifest_comes_back_in_the_place_of_a_manifest_only()
+    public async Task A_failed_restart_after_a_CA_replacement_does_not_roll_back_the_CA_file()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -66,7 +66,7 @@ public sealed class QuorumGuardTests
     [InlineData(2, null, false)]
     [InlineData(1, "infra4", false)]
     [InlineData(1, null, false, "infra3")]
-    public async Task A_leadership_that_was_handed_over_is_no_unrest_and_anything_beside_it_is(
+    public async Task A_requested_leadership_transfer_keeps_the_stability_period_and_any_other_change_resets_it(
         uint terms, string? falls, bool isSteady, string? usurper = null)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(5);
@@ -93,7 +93,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task A_manifest_that_makes_the_same_pod_restarts_nothing()
+    public async Task A_manifest_change_that_leaves_the_pod_the_same_causes_no_restart()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -110,7 +110,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task A_restart_with_the_manifest_that_is_there_has_no_old_one_to_bring_back()
+    public async Task A_failed_restart_with_an_unchanged_manifest_attempts_no_rollback()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -135,7 +135,7 @@ public sealed class QuorumGuardTests
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", "3.5.32-0")]
     [InlineData("3.5.16-0", "detected custom v2 content in WAL records", "3.5.33-0")]
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", null, "v2-deprecation=write-only-skip-check")]
-    public async Task What_clients_of_etcd_2_left_keeps_a_member_from_etcd_3_6(string now, string said, string? tool, params string[] arguments)
+    public async Task Custom_v2_store_content_blocks_the_upgrade_of_a_member_unless_the_check_is_skipped(string now, string said, string? tool, params string[] arguments)
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -189,12 +189,12 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task The_next_member_waits_until_the_cluster_has_been_steady_since_the_last_one()
+    public async Task The_next_member_is_disrupted_only_after_the_cluster_has_been_stable_again()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth { Leader = "infra2" };
-        QuorumGuard quorumGuard = Guard(cluster, hosts, health, steady: TimeSpan.FromSeconds(3), clock: new QuestionClock(health));
+        QuorumGuard quorumGuard = Guard(cluster, hosts, health, steady: TimeSpan.FromSeconds(3), clock: new HealthQueryClock(health));
         List<(string Member, long At)> disturbed = [];
 
         await RollAsync(quorumGuard, cluster, member => DisruptAsync(quorumGuard, member, () =>
@@ -228,7 +228,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task A_leader_that_leads_again_each_time_is_not_asked_for_ever()
+    public async Task A_leadership_transfer_fails_if_the_old_leader_is_always_elected_again()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -248,7 +248,7 @@ public sealed class QuorumGuardTests
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth { Leader = "infra0" };
 
-        await Guard(cluster, hosts, health, clock: new QuestionClock(health)).WaitUntilSafeToStopAsync([cluster.Member], Token);
+        await Guard(cluster, hosts, health, clock: new HealthQueryClock(health)).WaitUntilSafeToStopAsync([cluster.Member], Token);
 
         Assert.NotEqual("infra0", health.Leader);
     }
@@ -261,14 +261,14 @@ public sealed class QuorumGuardTests
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth { Leader = "infra0", IsHealthy = (question, m) => m.Name != "infra2" || question is 2 or > 3 };
 
-        await Guard(cluster, hosts, health, clock: new QuestionClock(health), healthTimeout: TimeSpan.FromSeconds(3))
+        await Guard(cluster, hosts, health, clock: new HealthQueryClock(health), healthTimeout: TimeSpan.FromSeconds(3))
             .WaitUntilSafeToStopAsync([cluster.Member], Token);
 
         Assert.Equal(("infra1", 5), (health.Leader, health.Questions));
     }
 
     [Fact]
-    public async Task Fault46_A_member_that_does_not_take_the_leadership_is_passed_over()
+    public async Task Fault46_If_a_member_does_not_accept_the_leadership_the_next_member_gets_it()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -281,7 +281,7 @@ public sealed class QuorumGuardTests
 
     // The topology has the addresses of two members swapped. The guard must count the member that really runs on the host.
     [Fact]
-    public async Task A_member_is_on_the_host_its_peers_reach_it_at_whatever_its_name()
+    public async Task A_member_is_matched_to_its_host_by_peer_URL_and_not_by_name()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -297,7 +297,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task A_member_that_does_not_answer_is_told_by_what_its_host_calls_it()
+    public async Task A_member_that_does_not_answer_is_identified_by_the_etcd_name_on_its_host()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -320,7 +320,7 @@ public sealed class QuorumGuardTests
     private static EtcdClusterMember Entry(string id, string name, string peerUrl) => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
 
     [Fact]
-    public async Task Fault77_A_database_that_would_take_too_long_is_left_alone_and_the_offline_way_named()
+    public async Task Fault77_A_defragmentation_that_would_take_too_long_is_refused_and_later_members_are_skipped()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -336,7 +336,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task A_database_whose_copy_would_fill_the_disk_is_left_alone()
+    public async Task A_database_whose_copy_would_fill_the_disk_is_not_defragmented()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();

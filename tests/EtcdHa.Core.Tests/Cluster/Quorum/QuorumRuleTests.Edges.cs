@@ -85,7 +85,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void The_host_matters_only_for_steps_that_take_its_member_away()
+    public void The_state_of_a_host_matters_only_for_actions_that_stop_its_member()
     {
         ClusterView view = On(View("SSS"), Fit with { IsKubeletRunning = false });
         HostEtcd running = HostWith("");
@@ -127,7 +127,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void A_requested_handover_keeps_the_cluster_stable_and_a_loss_counts_from_its_start()
+    public void A_requested_leadership_transfer_keeps_the_cluster_stable_and_a_quorum_loss_counts_from_its_start()
     {
         var second = TimeSpan.FromSeconds(1);
         ClusterView earlier = View("SSS") with { StableFor = second, SuccessorId = "1" };

@@ -65,7 +65,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("node", Add, 1, false)]
     [InlineData("forced", Add, 1, true)]
     [InlineData("", Restart, 0, false)]
-    public void A_danger_on_the_first_host_refuses_the_steps_that_it_affects(string dangers, EtcdQuorumAction step, int target, bool isRefused)
+    public void A_danger_on_the_first_host_refuses_the_actions_that_it_affects(string dangers, EtcdQuorumAction step, int target, bool isRefused)
     {
         ClusterView view = On(View("SSS"), HostWith(dangers));
 

@@ -63,7 +63,7 @@ public sealed partial class QuorumRuleTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void A_step_is_allowed_where_enough_others_surely_serve(
+    public void An_action_is_allowed_only_if_enough_other_members_are_known_to_be_healthy(
         string members, EtcdQuorumAction step, int touched, EtcdQuorumVerdict verdict, EtcdQuorumReason reason, int staying, int quorum)
     {
         ClusterView view = View(members);
@@ -76,7 +76,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault47_Beside_a_dead_member_none_is_added_before_that_one_is_removed()
+    public void Fault47_No_member_is_added_until_a_dead_member_has_been_removed()
     {
         EtcdQuorumDecision add = Decide(View("NSS"), Add);
 
@@ -87,11 +87,11 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault48_A_healthy_member_is_not_removed_beside_a_dead_one()
+    public void Fault48_A_healthy_member_is_not_removed_while_another_member_is_dead()
         => Wording.Approve(Decide(View("SSN"), Remove).ToString());
 
     [Fact]
-    public void Members_that_the_topology_does_not_have_count()
+    public void Voters_that_are_not_in_the_topology_count_toward_the_quorum_size()
     {
         // Two of five voters are down and not in the topology, so the quorum needs all three of the topology's members.
         ClusterView view = View("SSSNN", inTopology: 3);
@@ -100,7 +100,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault45_Nothing_is_disturbed_before_the_cluster_has_been_steady_and_a_loss_must_last_to_count()
+    public void Fault45_A_restart_waits_until_the_cluster_is_stable_or_the_quorum_loss_has_lasted()
     {
         Assert.Equal((Wait, NotStable), Verdict(View("SSS") with { StableFor = TimeSpan.FromSeconds(4) }));
         Assert.Equal((Wait, NoStableLeader), Verdict(View("SSS") with { Leader = null }));
@@ -115,7 +115,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void A_learner_and_what_is_no_member_may_be_disturbed_and_corrupt_data_keeps_all_as_it_is()
+    public void Non_voters_may_be_restarted_and_corrupt_data_blocks_the_disruption_of_healthy_voters()
     {
         ClusterView view = View("SSS");
         EtcdQuorumMember[] members = [.. view.Quorum.Members];
@@ -135,7 +135,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Without_a_kubelet_and_with_two_etcds_on_its_host_a_member_is_left_alone()
+    public void A_restart_waits_if_the_kubelet_is_down_or_the_host_runs_two_etcd_processes()
     {
         ClusterView view = View("SSS");
         EtcdProcess etcd = EtcdProcess.Read(new("infra0", "etcd|10|100||yes|94B|etcd\u001f--name\u001finfra0\u001e\u001e\n"))[0];
@@ -146,7 +146,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void How_long_it_has_been_so_is_counted_while_the_same_members_serve_under_the_same_leader()
+    public void The_stability_period_continues_only_while_the_leader_and_healthy_members_stay_the_same()
     {
         ClusterView first = View("SSS") with { StableFor = TimeSpan.Zero, LostFor = TimeSpan.Zero };
         var second = TimeSpan.FromSeconds(1);
@@ -177,7 +177,7 @@ public sealed partial class QuorumRuleTests
     // etcd does not raise the cluster version while a member's version is unknown.
     [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "-Downgrade")]
-    public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string desired, string? reported)
+    public void A_new_etcd_version_is_refused_unless_it_is_on_a_supported_upgrade_or_downgrade_path(string running, string? storage, string desired, string? reported)
     {
         ClusterView view = View("SSS");
         EtcdEndpointHealth[] health =
@@ -200,7 +200,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("--name=infra0", "--name=web", "name infra0 → web")]
     [InlineData("peer-urls=https://10.0.0.6:2380", "peer-urls=https://10.0.0.6:2390", "initial-advertise-peer-urls https://10.0.0.6:2380 → https://10.0.0.6:2390")]
     [InlineData("infra1=https://10.0.0.7:2380,", "", "initial-cluster infra0=")]
-    public void A_member_that_runs_is_made_no_other_one(string now, string then, string reported)
+    public void A_manifest_that_changes_the_identity_of_a_running_member_is_refused(string now, string then, string reported)
     {
         ClusterView view = View("SSS");
         EtcdMember member = view.Quorum.Topology.Members[0];
@@ -213,7 +213,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void A_member_that_runs_may_get_a_name_that_no_other_has()
+    public void A_running_member_may_be_renamed_unless_another_member_has_the_name()
     {
         ClusterView view = View("SSS");
         EtcdTopology topology = view.Quorum.Topology;
@@ -227,7 +227,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void A_learner_that_follows_is_no_problem_and_counts_as_back()
+    public void A_learner_that_follows_the_leader_counts_as_healthy()
     {
         var follows = new EtcdEndpointHealth { Endpoint = "", Healthy = true, HasQuorum = false, Took = default };
         EtcdQuorumMember learner = View("N").Quorum.Members[0] with { IsLearner = true, Health = follows };

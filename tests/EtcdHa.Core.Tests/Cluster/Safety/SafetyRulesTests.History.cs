@@ -92,7 +92,7 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
-    public void The_history_has_only_the_own_backups_and_knows_which_have_the_key_or_follow_a_loss()
+    public void The_highest_revision_ignores_backups_of_other_clusters_and_backups_from_after_a_loss()
     {
         EtcdSnapshot withKey = SnapshotOf(token: null) with { Revision = 20, ClusterUid = OwnUid };
         EtcdBackup marked = BackupOf(withKey with { Revision = 70 }, OwnUid) with { IsAfterDataLoss = true };

@@ -19,7 +19,7 @@ public sealed partial class SafetyRulesTests
     [InlineData(OtherUid, "b", true, "Foreign")] // Two clusters share a CA.
     [InlineData(OtherUid, "c", true, "Foreign")] // Installed again with the same token and CA.
     [InlineData(OwnUid, "c", false, "Member")]
-    public void The_UID_decides_about_a_host_whatever_its_cluster_ID_and_CA(string uid, string id, bool hasSameCa, string expected)
+    public void The_UID_decides_the_role_of_a_host_whatever_its_cluster_ID_and_CA(string uid, string id, bool hasSameCa, string expected)
     {
         InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(id, uid, 5)] };
         host = hasSameCa ? host : WithCa(WithLeaf(host, Make.Now.AddHours(1)), OtherCa());
@@ -138,7 +138,7 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
-    public void The_history_has_only_the_records_and_scheduled_backups_of_the_own_cluster()
+    public void The_history_has_only_the_records_and_scheduled_backups_of_this_cluster()
     {
         ScheduledBackup own = new("own.db", "c", default, 30) { Uid = OwnUid }, other = new("other.db", "c", default, 90) { Uid = OtherUid };
         ClusterFacts facts = Facts(Prod, Host(Prod, 0) with { Records = [new("c", OwnUid, 20), new("b", OtherUid, 80)], Backups = [own, other] });
@@ -199,7 +199,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("c", null, true)]
     [InlineData("c", OtherUid, false)]
     [InlineData("b", null, false)]
-    public void Only_the_member_IDs_of_the_own_hosts_identify_the_cluster(string id, string? uid, bool expected)
+    public void Only_the_member_IDs_on_hosts_of_this_cluster_identify_the_cluster(string id, string? uid, bool expected)
     {
         InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(id, uid, 5)] };
 

@@ -311,7 +311,7 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
-    public void An_unfinished_restore_allows_only_the_ways_to_finish_or_abandon_it()
+    public void An_unfinished_restore_allows_only_the_operations_that_finish_or_abandon_it()
     {
         ulong restoredId = EtcdIds.ClusterId(Three with { InitialClusterToken = "token", ClusterId = null });
         InspectedHost started = Marked(Host(Three, 0, restoredId), hasStarted: true);

@@ -18,7 +18,7 @@ public class AnyTopologyTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public void A_topology_comes_back_from_its_configurations(string version, string api) => AnyTopology.Check(version, api, topology =>
+    public void A_topology_survives_a_round_trip_through_its_kubeadm_configurations(string version, string api) => AnyTopology.Check(version, api, topology =>
     {
         string[] written = [.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m))];
 
@@ -38,12 +38,12 @@ public class AnyTopologyTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public void A_topology_comes_back_from_its_file(string version, string api) => AnyTopology.Check(version, api, topology =>
+    public void A_topology_survives_a_round_trip_through_its_file(string version, string api) => AnyTopology.Check(version, api, topology =>
         Assert.Equal(TopologyFile.Write(topology), TopologyFile.Write(TopologyFile.Read(TopologyFile.Write(topology), "f"))));
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public void Another_yaml_reader_finds_in_a_configuration_what_was_put_in(string version, string api) => AnyTopology.Check(version, api, topology =>
+    public void YamlDotNet_reads_back_the_values_of_a_kubeadm_configuration(string version, string api) => AnyTopology.Check(version, api, topology =>
     {
         KubeadmEtcdConfig config = KubeadmEtcdConfig.Of(topology, topology.Members[0]);
         YamlDocument[] documents = [.. Load(KubeadmConfigWriter.Write(topology, topology.Members[0]))];
@@ -69,7 +69,7 @@ public class AnyTopologyTests
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public void Another_yaml_reader_finds_in_a_manifest_what_was_put_in(string version, string api) => AnyTopology.Check(version, api, topology =>
+    public void YamlDotNet_reads_back_the_values_of_a_manifest(string version, string api) => AnyTopology.Check(version, api, topology =>
     {
         EtcdMember member = topology.Members[^1];
         EtcdPodSpec spec = EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member));
@@ -94,7 +94,7 @@ public class AnyTopologyTests
     [Theory]
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void Another_yaml_reader_finds_in_an_external_configuration_what_was_put_in(string version, string api) => AnyTopology.Check(version, api, topology =>
+    public void YamlDotNet_reads_back_the_values_of_an_external_etcd_configuration(string version, string api) => AnyTopology.Check(version, api, topology =>
     {
         EtcdExternalConfig config = ExternalConfigWriter.Write(topology, version, api, topology.DataDirectory, topology.CertificatesDirectory, "/k");
         YamlNode external = Assert.Single(Load(config.Content)).RootNode["etcd"]["external"];
@@ -104,7 +104,7 @@ public class AnyTopologyTests
     });
 
     [Fact]
-    public void Another_yaml_reader_finds_in_a_kubelet_configuration_what_was_put_in() => FsCheck.Check.One(
+    public void YamlDotNet_reads_back_the_values_of_a_kubelet_configuration() => FsCheck.Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(200).WithReplay(20261124UL, 5UL),
         Prop.ForAll(AnyTopology.Texts.ToArbitrary(), text =>
         {
@@ -114,7 +114,7 @@ public class AnyTopologyTests
         }));
 
     [Fact]
-    public void Sans_in_canonical_form_stay_as_they_are_and_names_come_in_one_order() => FsCheck.Check.One(
+    public void Canonicalizing_SANs_is_idempotent_and_gives_DNS_names_a_fixed_order() => FsCheck.Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(300).WithReplay(20261124UL, 7UL),
         Prop.ForAll(SanLists.ToArbitrary(), given =>
         {
@@ -133,7 +133,7 @@ public class AnyTopologyTests
         }));
 
     [Fact]
-    public void A_san_of_a_topology_in_canonical_form_stays_as_it_is() => FsCheck.Check.One(
+    public void Canonicalizing_a_SAN_of_a_topology_is_idempotent() => FsCheck.Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(300).WithReplay(20261124UL, 9UL),
         Prop.ForAll(SanLists.ToArbitrary(), given => Assert.All(given.Where(s => !s.StartsWith('0')).Select(SettingsRules.CanonicalSan), s => Assert.Equal(s, SettingsRules.CanonicalSan(s)))));
 

@@ -10,7 +10,7 @@ public sealed class ExternalConfigWriterTests
     [InlineData("v1.36.3", null, "v1beta4")]
     [InlineData("v1.36.3", "v1beta3", "v1beta3")]
     [InlineData("v1.30.14", null, "v1beta3")]
-    public void A_control_plane_is_given_every_client_url_and_the_pages_files(string version, string? given, string api)
+    public void The_configuration_lists_every_client_URL_and_the_file_paths_of_the_kubeadm_guide(string version, string? given, string api)
     {
         EtcdExternalConfig config = Write(Samples.Page() with { ClientPort = 3379 }, version, given);
 
@@ -34,7 +34,7 @@ public sealed class ExternalConfigWriterTests
     }
 
     [Fact]
-    public void The_text_of_ipv6_members_parses_to_the_same_endpoints()
+    public void IPv6_endpoints_are_read_back_unchanged()
     {
         EtcdExternalConfig config = Write(Samples.PageOnIPv6(), "v1.36.3");
 
@@ -52,7 +52,7 @@ public sealed class ExternalConfigWriterTests
     [InlineData("v1.36", null, "/ca.crt", "KubernetesVersionInvalid")]
     [InlineData("v1.36.3", null, "ca.crt", "PathNotAbsolute")]
     [InlineData("v1.36.3", null, "/a/../ca.crt", "PathInvalid")]
-    public void What_a_control_plane_could_not_use_is_refused(string version, string? api, string caFile, string errorId)
+    public void An_unusable_version_or_path_is_refused(string version, string? api, string caFile, string errorId)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() =>
             ExternalConfigWriter.Write(Samples.Page(), version, api, caFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile));

@@ -27,7 +27,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("kubeadm-1.36.3/ipv6")]
     [InlineData("kubeadm-1.36.3/old-v1beta3")]
     [InlineData("kubeadm-1.31.14/infra0")]
-    public void One_file_names_all_three_members(string golden)
+    public void A_single_file_yields_all_three_members(string golden)
     {
         string text = Golden.Text(golden + "/config.yaml");
 
@@ -41,7 +41,7 @@ public sealed class KubeadmConfigImportTests
 
     [Theory]
     [MemberData(nameof(GoldenCase.Readable), MemberType = typeof(GoldenCase))]
-    public void Every_configuration_kubeadm_was_given_becomes_a_topology_or_is_refused_with_a_reason(string golden)
+    public void Every_golden_configuration_is_imported_or_refused_with_an_expected_error(string golden)
     {
         string text = Golden.Text(golden + "/config.yaml");
         try
@@ -67,7 +67,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void A_topology_comes_back_from_every_api_version(string version, string api) => Prop.ForAll(Topologies(version, api).ToArbitrary(), topology =>
+    public void A_topology_survives_a_round_trip_in_every_API_version(string version, string api) => Prop.ForAll(Topologies(version, api).ToArbitrary(), topology =>
     {
         EtcdTopology valid = TopologyRules.Validate(topology).Topology;
         string[] written = [.. valid.Members.Select(m => KubeadmConfigWriter.Write(valid, m))];
@@ -85,14 +85,14 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
+    public void Many_topologies_survive_a_round_trip_in_every_API_version(string version, string api) => A_topology_survives_a_round_trip_in_every_API_version(version, api);
 
     [Theory]
     [InlineData("value: new", "value: existing")]
     [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9")]
-    public void B14_B15_B18_A_setting_that_a_topology_cannot_express_causes_a_warning(string page, string theirs)
+    public void A_setting_that_a_topology_cannot_express_causes_a_warning(string page, string theirs)
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
         Assert.Contains(page, text, StringComparison.Ordinal);
@@ -104,7 +104,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B15_A_grown_cluster_has_the_members_of_the_longest_list()
+    public void The_longest_initial_cluster_list_determines_the_members()
     {
         const string All = "infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380";
         string[] texts = [.. Enumerable.Range(0, 3).Select(i => Golden.Text($"kubeadm-1.36.3/infra{i}/config.yaml"))];
@@ -118,7 +118,7 @@ public sealed class KubeadmConfigImportTests
     [Theory]
     [InlineData("v1.36.3", "v1beta4")]
     [InlineData("v1.30.14", "v1beta3")]
-    public void B12_What_differs_between_the_members_arguments_stays_the_members(string version, string api)
+    public void Arguments_that_differ_between_members_are_imported_per_member(string version, string api)
     {
         string[] files = [.. Enumerable.Range(0, 3).Select(i => File(version, api, i, $"http://127.0.0.1:2381,http://10.0.0.{6 + i}:2381"))];
 
@@ -131,7 +131,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B12_One_file_gives_its_own_address_to_no_other_member()
+    public void An_argument_with_the_address_of_one_member_is_not_applied_to_the_others()
     {
         EtcdTopology read = Read(File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381")).Topology;
 
@@ -140,7 +140,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B12_A_metrics_port_and_urls_of_other_members_go_together()
+    public void A_common_metrics_port_is_imported_alongside_the_metrics_URLs_of_one_member()
     {
         EtcdTopology read = Read(
             File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2391"), File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381"), File("v1.36.3", "v1beta4", 2, "http://127.0.0.1:2391")).Topology;
@@ -150,7 +150,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B19_An_argument_given_twice_is_read_with_a_warning()
+    public void An_argument_given_twice_is_read_with_a_warning()
     {
         string text = File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2381\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2391");
 
@@ -161,7 +161,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void A_ports_of_one_member_alone_stays_its_own()
+    public void Ports_and_SANs_of_a_single_member_survive_a_round_trip()
     {
         EtcdTopology topology = TopologyRules.Validate(Samples.Page() with
         {
@@ -176,7 +176,7 @@ public sealed class KubeadmConfigImportTests
     [Theory]
     [InlineData("v1beta1")]
     [InlineData("v1beta2")]
-    public void The_old_pages_shape_is_read_with_a_warning_of_its_certificates(string api)
+    public void Files_without_an_InitConfiguration_are_imported_with_a_warning_about_certificates(string api)
     {
         EtcdTopology topology = TopologyRules.Validate(Samples.Page("v1.20.2") with { KubeadmApiVersion = api }).Topology;
 
@@ -192,7 +192,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("listen-client-urls", "https://10.0.0.6:2379,http://127.0.0.1:2379")]
     [InlineData("listen-client-urls", "https://localhost:2379,https://10.0.0.6:2379")]
     [InlineData("advertise-client-urls", "https://10.0.0.6:2379,https://etcd.example.com:2379")]
-    public void F03_Other_URLs_become_extra_arguments(string flag, string urls)
+    public void Nonstandard_listen_and_advertise_URLs_are_kept_in_the_manifest(string flag, string urls)
     {
         string text = Regex.Replace(Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), $"(?<=name: {flag}\n +value: ).*", urls);
 
@@ -202,7 +202,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B17_An_empty_entry_of_initial_cluster_is_skipped_and_a_blank_is_named()
+    public void An_empty_initial_cluster_entry_is_skipped_but_a_space_is_refused()
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
 
@@ -225,7 +225,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("infra2=https://10.0.0.8:2380", "infra2=https://10.0.0.9:2380", "initial-cluster")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncertificatesDir: /etc/etcd/pki", "certificatesDir")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\nencryptionAlgorithm: ECDSA-P256", "encryptionAlgorithm")]
-    public void Files_that_contradict_each_other_are_refused_naming_both(string old, string changed, string what)
+    public void Conflicting_files_are_refused_and_the_error_names_both(string old, string changed, string what)
     {
         string second = Golden.Text("kubeadm-1.36.3/infra1/config.yaml").Replace(old, changed, StringComparison.Ordinal);
 
@@ -235,7 +235,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B15_Versions_of_a_grown_cluster_are_those_of_the_version_given()
+    public void Files_with_different_Kubernetes_versions_are_imported_only_if_a_version_is_given()
     {
         string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
         KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
@@ -262,7 +262,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("serverCertSANs:\n        - \"10.0.0.6\"", "serverCertSANs:\n        - Infra0", "SanInvalid")]
     [InlineData("    local:\n", "    local:\n        dataDir: relative/dir\n", "PathNotAbsolute")]
     [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgConflict")]
-    public void What_a_topology_cannot_say_or_kubeadm_accepts_without_sense_is_refused(string old, string changed, string errorId)
+    public void An_unsupported_or_invalid_value_is_refused(string old, string changed, string errorId)
     {
         string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
         Assert.Contains(old, page, StringComparison.Ordinal);
@@ -271,7 +271,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B12_An_argument_that_stands_twice_is_the_members_with_both_values_where_one_names_its_address()
+    public void A_repeated_argument_with_the_member_address_is_imported_per_member_with_both_values()
     {
         string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml").Replace(
             "        extraArgs:\n",
@@ -286,7 +286,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void B16_A_node_whose_name_is_not_its_members_is_refused_with_both_names()
+    public void A_node_name_that_is_not_a_member_name_is_refused_and_the_error_shows_both()
     {
         string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
             .Replace("    name: infra0\nlocal", "    name: ip-10-0-0-6.ec2.internal\nlocal", StringComparison.Ordinal);
@@ -310,7 +310,7 @@ public sealed class KubeadmConfigImportTests
     [Theory]
     [InlineData("apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.36.3\n")]
     [InlineData("apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeRegistration: {name: infra0}\n")]
-    public void A_file_that_leaves_member_or_address_to_the_machine_is_refused(string text) => Refused("KubeadmConfigMemberUnnamed", text);
+    public void A_file_without_a_node_name_or_address_is_refused(string text) => Refused("KubeadmConfigMemberUnnamed", text);
 
     // A member's configuration from the kubeadm guide, with a quota and the given metrics URLs.
     private static string File(string version, string api, int member, string urls)

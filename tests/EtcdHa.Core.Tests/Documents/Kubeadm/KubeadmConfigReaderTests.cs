@@ -9,7 +9,7 @@ public sealed class KubeadmConfigReaderTests
 
     [Theory]
     [MemberData(nameof(GoldenCase.Readable), MemberType = typeof(GoldenCase))]
-    public void Every_configuration_kubeadm_was_given_is_read_as_it_says(string golden)
+    public void Every_golden_configuration_is_read_with_the_same_values_as_YamlDotNet_finds(string golden)
     {
         string text = Golden.Text(golden + "/config.yaml");
 
@@ -42,11 +42,11 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void A_golden_case_is_found() => Assert.Contains(GoldenCase.Readable, row => row.Data == "kubeadm-1.36.3/infra0");
+    public void The_list_of_golden_cases_includes_a_known_case() => Assert.Contains(GoldenCase.Readable, row => row.Data == "kubeadm-1.36.3/infra0");
 
     [Theory]
     [MemberData(nameof(GoldenCase.Readable), MemberType = typeof(GoldenCase))]
-    public void A_configuration_written_again_reads_the_same(string golden)
+    public void A_configuration_survives_a_round_trip_through_the_writer(string golden)
     {
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(Golden.Text(golden + "/config.yaml"), "config.yaml").Config;
 
@@ -89,7 +89,7 @@ public sealed class KubeadmConfigReaderTests
         => Wording.Approve(Assert.Throws<EtcdTopologyException>(() => KubeadmConfigReader.Read(Cluster + line, "f")).Message);
 
     [Fact]
-    public void B19_Of_variables_with_one_name_the_last_is_taken_with_a_warning()
+    public void The_last_of_duplicate_environment_variables_wins_with_a_warning()
     {
         KubeadmConfigFile file = KubeadmConfigReader.Read(Cluster + "etcd: { local: { extraEnvs: [{ name: A, value: x }, { name: B, value: w }, { name: A, value: z }] } }", "f");
 
@@ -98,7 +98,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void A_misspelt_field_is_refused_with_its_place_and_the_right_name_where_kubeadm_drops_the_sans()
+    public void A_misspelled_field_is_refused_with_its_position_and_the_correct_name()
     {
         EtcdTopologyException error = Refused(Golden.Text("kubeadm-1.36.3/unknown-field/config.yaml"), "TopologyFileFieldUnknown");
 
@@ -128,7 +128,7 @@ public sealed class KubeadmConfigReaderTests
     [InlineData("---\napiVersion: kubeadm.k8s.io/v1beta3\nkind: InitConfiguration\n", "KubeadmConfigApiVersionsMixed", 4)]
     [InlineData("---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfigration\n", "TopologyFileValueInvalid", 5)]
     [InlineData("---\nkind: InitConfiguration\n", "TopologyFileFieldMissing", 4)]
-    public void What_kubeadm_would_warn_of_or_misread_is_refused_with_its_line(string rest, string errorId, int? line)
+    public void An_invalid_configuration_is_refused_with_its_line_number(string rest, string errorId, int? line)
     {
         EtcdTopologyException error = Refused(Cluster + rest, errorId);
 
@@ -151,10 +151,10 @@ public sealed class KubeadmConfigReaderTests
     [InlineData("")]
     [InlineData("---\n---\n")]
     [InlineData("apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n")]
-    public void A_file_without_a_configuration_of_kubeadm_is_refused(string text) => Refused(text, "KubeadmConfigEmpty");
+    public void A_file_without_a_kubeadm_configuration_is_refused(string text) => Refused(text, "KubeadmConfigEmpty");
 
     [Fact]
-    public void A_later_api_version_is_refused_with_those_that_are_read() =>
+    public void A_newer_API_version_is_refused_with_the_list_of_supported_versions() =>
         Assert.Contains(
             "v1beta1, v1beta2, v1beta3, v1beta4",
             Refused("apiVersion: kubeadm.k8s.io/v1beta5\nkind: ClusterConfiguration\n", "TopologyFileValueInvalid").RecommendedAction,
@@ -196,7 +196,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void A_node_name_is_taken_in_lower_case_with_a_warning()
+    public void A_node_name_is_converted_to_lowercase_with_a_warning()
     {
         KubeadmConfigFile file = KubeadmConfigReader.Read(Golden.Text("kubeadm-1.36.3/nodename-upper/config.yaml"), "config.yaml");
 
@@ -205,7 +205,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void The_health_check_timeout_is_read_from_where_each_api_version_has_it()
+    public void The_health_check_timeout_is_read_from_the_field_of_each_API_version()
     {
         const string Old = "apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\napiServer:\n  timeoutForControlPlane: 10m30s\n";
 
@@ -214,7 +214,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void A_variable_of_a_field_is_read()
+    public void Environment_variables_with_a_value_or_a_fieldRef_are_read()
     {
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(Golden.Text("kubeadm-1.36.3/extra-envs/config.yaml"), "config.yaml").Config;
 
@@ -224,7 +224,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void Json_and_fields_without_a_value_are_read_as_kubeadm_reads_them()
+    public void JSON_and_empty_fields_are_read_as_kubeadm_reads_them()
     {
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(
             """{"apiVersion": "kubeadm.k8s.io/v1beta3", "kind": "ClusterConfiguration", "etcd": {"local": {"dataDir": "", "imageTag": null, "extraArgs": {"b": "1", "a": null}}}}""",

@@ -14,7 +14,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("1.36.3", 0)]
     [InlineData("1.36.3", 1)]
     [InlineData("1.36.3", 2)]
-    public void The_pages_configuration_is_written_byte_for_byte(string version, int member)
+    public void The_configuration_matches_the_kubeadm_guide_byte_for_byte(string version, int member)
     {
         EtcdTopology topology = Samples.Page("v" + version);
 
@@ -22,7 +22,7 @@ public sealed class KubeadmConfigWriterTests
     }
 
     [Fact]
-    public void An_ipv6_address_is_quoted_and_bracketed_in_urls()
+    public void An_IPv6_address_is_quoted_and_bracketed_in_URLs()
     {
         EtcdTopology topology = Samples.PageOnIPv6();
 
@@ -30,7 +30,7 @@ public sealed class KubeadmConfigWriterTests
     }
 
     [Fact]
-    public void What_differs_from_kubeadms_defaults_adds_its_field_and_nothing_else()
+    public void Each_setting_that_differs_from_the_kubeadm_default_adds_only_its_field()
     {
         EtcdTopology topology = Samples.Page() with
         {
@@ -137,7 +137,7 @@ public sealed class KubeadmConfigWriterTests
     }
 
     [Fact]
-    public void Any_value_reads_back_as_it_was()
+    public void Any_argument_value_is_read_back_unchanged()
     {
         Gen<string> anyText = Gen.Choose(0, 0x24FF).Where(c => c is not 0xFEFF).Select(c => (char)c).ListOf().Select(string.Concat);
         Gen<string> nastyText = Gen.Elements("'", "\"", ": ", " #", "\n", " ", "-", "?", "{", "]", "a", "0", ".", "~", "%", "\\", "\t", "--- ").ListOf().Select(string.Concat);
@@ -150,7 +150,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("1.20.2", "v1beta1", "old-v1beta1")]
     [InlineData("1.32.13", "v1beta3", "old-v1beta3")]
     [InlineData("1.36.3", "v1beta3", "old-v1beta3")]
-    public void The_pages_configuration_of_older_api_versions_is_written_byte_for_byte(string version, string api, string golden)
+    public void The_configuration_of_an_older_API_version_matches_the_kubeadm_guide_byte_for_byte(string version, string api, string golden)
     {
         EtcdTopology topology = Samples.Page("v" + version) with { KubeadmApiVersion = api };
 
@@ -160,7 +160,7 @@ public sealed class KubeadmConfigWriterTests
     [Theory]
     [InlineData("v1beta1")]
     [InlineData("v1beta2")]
-    public void The_old_pages_shape_is_the_second_document_alone(string api)
+    public void ClusterConfigurationOnly_writes_only_the_second_document(string api)
     {
         EtcdTopology topology = Samples.Page("v1.20.2") with { KubeadmApiVersion = api };
         string corrected = KubeadmConfigWriter.Write(topology, topology.Members[1]);
@@ -174,7 +174,7 @@ public sealed class KubeadmConfigWriterTests
     [Theory]
     [InlineData("v1.30.14")]
     [InlineData("v1.36.3")]
-    public void The_old_pages_shape_is_refused_where_no_page_had_it(string version)
+    public void ClusterConfigurationOnly_is_refused_for_newer_API_versions(string version)
     {
         EtcdTopology topology = Samples.Page(version);
 
@@ -184,7 +184,7 @@ public sealed class KubeadmConfigWriterTests
     }
 
     [Fact]
-    public void What_the_api_version_has_no_field_for_is_refused_by_the_writer_too()
+    public void A_setting_that_the_API_version_does_not_support_is_refused()
     {
         EtcdTopology topology = Samples.Page("v1.30.14") with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
 
@@ -197,7 +197,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("v1.36.3", "v1beta4", "timeouts:\n    controlPlaneComponentHealthCheck: 10m30s\n---\n")]
     [InlineData("v1.36.3", "v1beta3", "apiServer:\n    timeoutForControlPlane: 10m30s\netcd:\n")]
     [InlineData("v1.20.2", "v1beta1", "apiServer:\n    timeoutForControlPlane: 10m30s\netcd:\n")]
-    public void The_health_check_timeout_stands_where_the_api_version_has_it(string version, string api, string expected)
+    public void The_health_check_timeout_is_written_to_the_field_of_the_API_version(string version, string api, string expected)
     {
         EtcdTopology topology = Samples.Page(version) with { KubeadmApiVersion = api, HealthCheckTimeout = new(0, 10, 30) };
 

@@ -46,5 +46,5 @@ public sealed class KubeadmEtcdSectionTests
     [Theory]
     [InlineData("- a list")]
     [InlineData("etcd: {")]
-    public void A_text_that_is_no_configuration_is_not_edited(string text) => Assert.Null(KubeadmEtcdSection.CopyFrom(Head, text));
+    public void Text_that_is_not_a_configuration_is_not_edited(string text) => Assert.Null(KubeadmEtcdSection.CopyFrom(Head, text));
 }

@@ -24,7 +24,7 @@ public sealed class ObservedExternalEtcdTests
     private static readonly string[] New = ["https://10.0.0.7:2379", "https://10.0.0.8:2379", "https://[fd00::9]:2379"];
 
     [Fact]
-    public void Other_endpoints_change_nothing_else()
+    public void Replacing_the_endpoints_changes_nothing_else()
     {
         string changed = ObservedExternalEtcd.With(Text, "a ConfigMap", New)!;
 
@@ -34,7 +34,7 @@ public sealed class ObservedExternalEtcdTests
     }
 
     [Fact]
-    public void Endpoints_for_HTTP_follow_where_they_were_the_same()
+    public void HTTP_endpoints_are_replaced_only_if_they_equal_the_old_endpoints()
     {
         string same = Text.Replace("    keyFile", "    httpEndpoints:\n    - https://10.0.0.6:2379\n    - https://10.0.0.7:2379\n    keyFile", StringComparison.Ordinal);
         string other = Text.Replace("    keyFile", "    httpEndpoints:\n    - https://10.0.0.6:2378\n    keyFile", StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class ObservedExternalEtcdTests
     [Theory]
     [InlineData("etcd: {local: {dataDir: /var/lib/etcd}}")]
     [InlineData("etcd: {external: {endpoints: ['https://10.0.0.6:2379']}}")]
-    public void What_has_no_list_of_lines_is_not_changed(string etcd)
+    public void A_configuration_without_a_block_list_of_endpoints_is_not_changed(string etcd)
         => Assert.Null(ObservedExternalEtcd.With($"apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\n{etcd}\n", "it", New));
 
     private static string[] Others(string text) => [.. text.Split('\n').Where(l => !l.Contains("- https", StringComparison.Ordinal))];

@@ -7,7 +7,7 @@ public sealed class KubeletFilesTests
     private static readonly KubeletSettings Page = new();
 
     [Fact]
-    public void The_drop_in_with_the_pages_path_is_the_pages()
+    public void The_drop_in_matches_the_kubeadm_guide_if_the_configuration_path_does()
     {
         var options = new KubeletOptions(ConfigPath: KubeletOptions.GuideConfigPath);
 
@@ -18,7 +18,7 @@ public sealed class KubeletFilesTests
     }
 
     [Fact]
-    public void The_configuration_has_the_pages_fields_in_the_pages_order()
+    public void The_configuration_has_the_fields_of_the_kubeadm_guide_in_the_same_order()
     {
         const string Text = """
             apiVersion: kubelet.config.k8s.io/v1beta1
@@ -41,11 +41,11 @@ public sealed class KubeletFilesTests
     }
 
     [Fact]
-    public void The_default_configuration_lies_where_systemd_does_not_read_it() =>
+    public void The_default_configuration_path_is_outside_the_systemd_drop_in_folder() =>
         Assert.DoesNotContain(".service.d", new KubeletOptions().ConfigPath, StringComparison.Ordinal);
 
     [Fact]
-    public void Options_change_what_they_name()
+    public void Custom_paths_and_runtime_settings_appear_in_the_drop_in_and_the_configuration()
     {
         var options = new KubeletOptions("/srv/manifests", "/etc/k let/100%.yaml");
         KubeletSettings settings = Page with { CgroupDriver = "cgroupfs", ContainerRuntimeEndpoint = "unix:///run/crio/crio.sock" };
@@ -76,7 +76,7 @@ public sealed class KubeletFilesTests
     }
 
     [Fact]
-    public void B33_B39_Further_fields_stand_behind_the_pages_in_the_order_of_their_names_and_within_its_own()
+    public void Extra_fields_are_merged_into_existing_sections_or_appended_in_alphabetical_order()
     {
         const string Setting = """
             {"volumePluginDir":"/var/lib/kubelet/volumeplugins","failCgroupV1":false,"resolvConf":"","maxPods":20,"cpuCFSQuotaPeriod":"10ms",
@@ -117,14 +117,14 @@ public sealed class KubeletFilesTests
     [InlineData("""{"fail cgroup":false}""", "KubeletSettingInvalid", "fail cgroup")]
     [InlineData("[]", "KubeletSettingInvalid", "[]")]
     [InlineData("{", "KubeletSettingInvalid", "{")]
-    public void B33_What_the_procedure_depends_on_and_what_is_no_field_is_refused_by_its_name(string setting, string errorId, string name)
+    public void A_reserved_or_invalid_setting_is_refused_by_name(string setting, string errorId, string name)
     {
         EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletConfiguration.Check(setting));
         Assert.Equal((errorId, name), (error.ErrorId, error.Subject));
     }
 
     [Fact]
-    public void B33_A_kubelet_with_flags_has_no_place_for_further_fields()
+    public void Extra_fields_are_refused_for_a_kubelet_that_is_configured_with_flags()
     {
         var options = new KubeletOptions(Setting: """{"failSwapOn":false}""");
         EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletSettingsResolver.Decide("infra0", options, "v1.26.15", "v1.36.3", []));
@@ -135,10 +135,10 @@ public sealed class KubeletFilesTests
     [InlineData("[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true --cgroup-driver=systemd --container-runtime=remote\nRestart=always\n", "")]
     [InlineData("[Service]\nEnvironment=\"HTTPS_PROXY=http://u:sesame@proxy\" \"MORE=--v=2\"\n# Slice=x --gone=1\nExecStart=\nExecStart=/usr/bin/kubelet --config=/x \\\n  --pod-infra-container-image=registry.example/pause:3.2 --runtime-request-timeout=15m\n", "Environment, --v, --pod-infra-container-image, --runtime-request-timeout")]
     [InlineData("kind: KubeletConfiguration\ncgroupDriver: cgroupfs\nfailSwapOn: false\nevictionHard:\n  memory.available: 5%\n", "failSwapOn, evictionHard")]
-    public void B40_What_a_file_sets_and_the_new_ones_do_not_is_named_without_its_value(string old, string lost)
+    public void Settings_that_the_new_files_drop_are_listed_without_their_values(string old, string lost)
         => Assert.Equal(lost, string.Join(", ", KubeletFiles.DroppedSettings(old, new KubeletOptions(), Page)));
 
     [Fact]
-    public void B40_A_flag_whose_field_is_given_is_not_lost()
+    public void A_flag_is_not_reported_as_dropped_if_the_equivalent_field_is_set()
         => Assert.Empty(KubeletFiles.DroppedSettings("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), Page));
 }

@@ -2,7 +2,7 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Tests.Documents.Kubelet;
 
-public sealed class KubeletChoiceTests
+public sealed class KubeletSettingsResolverTests
 {
     private static readonly ObservedRuntime Containerd = new(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(1, 7, 2));
     private static readonly ObservedRuntime DisabledContainerd = Containerd with { ServesCri = false };
@@ -36,11 +36,11 @@ public sealed class KubeletChoiceTests
     [InlineData(EtcdKubeletGeneration.Flags115, "v1.14.10")]
     [InlineData(EtcdKubeletGeneration.Flags123, "v1.13.0")]
     [InlineData(EtcdKubeletGeneration.Flags115, "v1.36.3")]
-    public void A_generation_whose_flags_the_kubelet_has_is_taken(EtcdKubeletGeneration generation, string version)
+    public void A_generation_is_accepted_if_the_kubelet_supports_its_flags(EtcdKubeletGeneration generation, string version)
         => Assert.Equal(generation, Decide(new KubeletOptions(Generation: generation), version, CriO).Generation);
 
     [Fact]
-    public void Flags_for_a_kubelet_of_today_have_the_endpoint_without_the_flag_that_is_gone()
+    public void A_current_kubelet_gets_the_endpoint_flag_but_not_the_removed_container_runtime_flag()
     {
         var options = new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115);
         Assert.Equal(
@@ -49,7 +49,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void Docker_before_1_24_needs_no_endpoint_and_its_own_containerd_does_not_count()
+    public void Docker_before_Kubernetes_1_24_needs_no_endpoint_and_its_containerd_is_ignored()
     {
         var options = new KubeletOptions();
         KubeletSettings settings = Decide(options, "v1.23.17", Containerd, Docker);
@@ -58,7 +58,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void The_first_page_names_a_driver_only_when_it_is_not_the_kubelets_default()
+    public void Kubernetes_1_13_gets_the_cgroup_driver_flag_only_for_a_nondefault_driver()
     {
         var options = new KubeletOptions();
         const string page = "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true";
@@ -67,7 +67,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void Docker_alone_is_refused_from_1_24_and_taken_behind_cri_dockerd()
+    public void Docker_requires_cri_dockerd_from_Kubernetes_1_24()
     {
         Assert.Equal("DockershimRemoved", Refused(new KubeletOptions(), "v1.24.0", Docker).ErrorId);
         Assert.Equal("DockershimRemoved", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd, Docker).ErrorId);
@@ -75,7 +75,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void Several_runtimes_are_refused_by_name_unless_one_is_given()
+    public void Several_runtimes_are_refused_unless_an_endpoint_is_given()
     {
         EtcdHostException error = Refused(new KubeletOptions(), "v1.36.3", Containerd, CriO);
         Assert.Equal("ContainerRuntimeAmbiguous", error.ErrorId);
@@ -86,7 +86,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void A_containerd_without_CRI_is_refused_found_or_given()
+    public void A_containerd_without_CRI_is_refused_whether_it_was_detected_or_specified()
     {
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd).ErrorId);
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///var/run/containerd/containerd.sock"), "v1.36.3", DisabledContainerd).ErrorId);
@@ -127,11 +127,11 @@ public sealed class KubeletChoiceTests
     [InlineData("unix://run/crio.sock")]
     [InlineData("unix:///run/cr io.sock")]
     [InlineData("unix:///run/\u001b[2J")]
-    public void What_is_no_unix_socket_is_no_endpoint(string endpoint)
+    public void An_endpoint_that_is_not_a_valid_Unix_socket_URL_is_refused(string endpoint)
         => Assert.Equal("ContainerRuntimeEndpointInvalid", Refused(new KubeletOptions(ContainerRuntimeEndpoint: endpoint), "v1.36.3").ErrorId);
 
     [Fact]
-    public void An_endpoint_where_nothing_was_found_is_a_warning()
+    public void An_endpoint_without_a_detected_runtime_causes_a_warning()
     {
         KubeletSettings settings = Decide(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///run/new.sock"), "v1.36.3", Containerd);
         Assert.Equal("unix:///run/new.sock", settings.ContainerRuntimeEndpoint);
@@ -140,7 +140,7 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void A_kubelet_that_does_not_tell_its_version_is_taken_for_the_topologys()
+    public void An_unknown_kubelet_version_defaults_to_the_version_of_the_topology_with_a_warning()
     {
         KubeletSettings settings = KubeletSettingsResolver.Decide("h", new KubeletOptions(), "", "v1.22.17", [CriO]);
         Assert.Equal(EtcdKubeletGeneration.Flags115, settings.Generation);

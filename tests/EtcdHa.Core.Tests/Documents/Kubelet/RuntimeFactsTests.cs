@@ -26,7 +26,7 @@ public sealed class RuntimeFactsTests
     [InlineData("[plugins.cri.containerd.untrusted_workload_runtime.options]\nSystemdCgroup = true", "cgroupfs")]
     [InlineData("", "cgroupfs")]
     [InlineData("]][[ = \"\u0000'\n[plugins.", null)]
-    public void The_driver_of_containerd_is_that_of_the_default_runtime(string config, string? driver)
+    public void The_cgroup_driver_of_containerd_is_read_from_its_default_runtime(string config, string? driver)
         => Assert.Equal(driver, Containerd(config).CgroupDriver);
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class RuntimeFactsTests
     [InlineData("version = 3\n" + V2Options + "SystemdCgroup = true")]
     [InlineData(V2Options + "SystemdCgroup = true")]
     [InlineData("version = 2\n" + V1 + "SystemdCgroup = true")]
-    public void B35_What_stands_under_the_plugins_name_of_another_form_has_no_effect(string config)
+    public void Options_under_the_plugin_name_of_another_configuration_version_are_ignored(string config)
         => Assert.Equal("cgroupfs", Containerd(config).CgroupDriver);
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed class RuntimeFactsTests
     [InlineData("1.6.20", V2Plugin + "systemd_cgroup = true\ncontainerd.runtimes.runc.runtime_type = 'io.containerd.runtime.v1.linux'", true, "systemd")]
     [InlineData("1.7.24", V2Plugin + "systemd_cgroup = false", true, "cgroupfs")]
     [InlineData("2.1.9", V2Plugin + "systemd_cgroup = true", true, "cgroupfs")]
-    public void B36_The_flag_of_the_whole_plugin_keeps_it_from_loading_since_containerd_1_3(string? version, string config, bool serves, string driver)
+    public void The_legacy_systemd_cgroup_flag_stops_the_CRI_plugin_from_loading_in_containerd_1_3_to_1_7(string? version, string config, bool serves, string driver)
     {
         ObservedRuntime runtime = Containerd(config, version);
         Assert.Equal((serves, !serves, driver), (runtime.ServesCri, runtime.HasUnsupportedCgroupFlag, runtime.CgroupDriver));
@@ -60,7 +60,7 @@ public sealed class RuntimeFactsTests
     [InlineData("disabled_plugins = ['io.containerd.snapshotter.v1.btrfs']", true)]
     [InlineData("#disabled_plugins = [\"cri\"]", true)]
     [InlineData("disabled_plugins = [", true)]
-    public void A_containerd_without_its_CRI_plugin_is_no_runtime_for_a_kubelet(string config, bool serves)
+    public void A_disabled_CRI_plugin_of_containerd_is_detected(string config, bool serves)
         => Assert.Equal(serves, Containerd(config).ServesCri);
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class RuntimeFactsTests
     [InlineData("version = 3\n[plugins.'io.containerd.grpc.v1.cri']\nsandbox_image = 'r.example/pause:1'", null)]
     [InlineData(V2Plugin + "sandbox_image = \"\\u001b[31m\"", null)]
     [InlineData(V2Plugin + "sandbox_image = ''", null)]
-    public void B34_The_sandbox_image_is_the_one_the_runtime_will_use(string config, string? image)
+    public void The_sandbox_image_is_read_from_the_key_that_containerd_uses(string config, string? image)
         => Assert.Equal(image, Containerd(config).SandboxImage);
 
     [Fact]
@@ -111,11 +111,11 @@ public sealed class RuntimeFactsTests
     [InlineData("containerd", null, null)]
     [InlineData("containerd", "containerd-config|", "cgroupfs")]
     [InlineData("containerd", "containerd-version|who knows", "cgroupfs")]
-    public void A_driver_that_was_not_told_is_the_runtimes_default_or_not_known(string runtime, string? more, string? driver)
+    public void An_unreported_cgroup_driver_is_the_runtime_default_or_unknown(string runtime, string? more, string? driver)
         => Assert.Equal(driver, Assert.Single(RuntimeFacts.Read($"socket|{runtime}|/s\n{more}")).CgroupDriver);
 
     [Fact]
-    public void Any_text_is_read()
+    public void Random_text_is_parsed_without_an_exception()
     {
         var random = new Random(7);
         string[] words = ["socket|", "containerd", "|", "/", "\n", "\0", "[", "]", "'", "\"", "=", "containerd-config|", "crio-config|", "docker-driver|", "true", "SystemdCgroup", ".", "runtimes", "é", "99999999999.9.9", "containerd-version|", "disabled_plugins"];
@@ -136,7 +136,7 @@ public sealed class RuntimeFactsTests
     [InlineData("v1.", null)]
     [InlineData("1.999999999999", null)]
     [InlineData("Kubernetes", null)]
-    public void The_minor_version_of_a_kubelet_is_read_from_what_distributions_write(string text, string? release)
+    public void The_kubelet_minor_version_is_parsed_from_vendor_version_strings(string text, string? release)
         => Assert.Equal(release, KubeletRelease.Read(text)?.ToString());
 
     private static ObservedRuntime Containerd(string config, string? version = null) => Assert.Single(RuntimeFacts.Read(

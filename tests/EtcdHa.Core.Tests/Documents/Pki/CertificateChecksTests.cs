@@ -13,7 +13,7 @@ public sealed class CertificateChecksTests : IDisposable
     public void Dispose() => _authority.Dispose();
 
     [Fact]
-    public void A_right_leaf_has_no_finding()
+    public void A_valid_leaf_has_no_findings()
     {
         using PemWithKey leaf = Make.Leaf(_authority, _server);
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf)));
@@ -41,7 +41,7 @@ public sealed class CertificateChecksTests : IDisposable
         => Wording.Approve(Check(text, null));
 
     [Fact]
-    public void A_PKCS12_container_is_not_taken_for_a_certificate()
+    public void A_PKCS12_container_is_not_accepted_as_a_certificate()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 ca = Foreign.Authority(key, "CN=etcd-ca");
@@ -49,7 +49,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void The_three_things_kubeadm_overlooks_are_findings()
+    public void A_missing_key_a_mismatched_key_and_a_missing_SAN_are_reported()
     {
         using PemWithKey leaf = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));
         using PemWithKey other = Make.Leaf(_authority, _server);
@@ -88,7 +88,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_CA_of_another_name_is_named()
+    public void A_CA_with_a_different_name_is_reported()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string stranger = Foreign.Authority(key, "CN=etcdadm").ExportCertificatePem();
@@ -98,7 +98,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void Either_CA_of_a_bundle_may_have_signed()
+    public void A_leaf_signed_by_any_CA_of_a_bundle_is_valid()
     {
         using PemWithKey next = Make.Authority();
         using PemWithKey leaf = Make.Leaf(_authority, _server);
@@ -107,7 +107,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_tampered_certificate_is_not_signed_by_the_CA()
+    public void A_tampered_certificate_fails_the_signature_check()
     {
         using PemWithKey leaf = Make.Leaf(_authority, _server);
         byte[] der = Pem.Certificates(leaf.Pem).Single();
@@ -134,14 +134,14 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_right_CA_has_no_finding_with_and_without_its_key()
+    public void A_valid_CA_has_no_findings_with_or_without_its_key()
     {
         Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, Make.Key(_authority), Make.Now));
         Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, null, Make.Now));
     }
 
     [Fact]
-    public void Each_wrong_CA_has_its_own_error()
+    public void Each_kind_of_invalid_CA_has_its_own_error_ID()
     {
         using PemWithKey leaf = Make.Leaf(_authority, _server);
         using PemWithKey other = Make.Authority();
@@ -161,7 +161,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_CA_that_etcd_would_refuse_in_a_chain_is_refused_as_CA()
+    public void A_CA_with_extensions_that_etcd_rejects_is_refused()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         OidCollection server = [new Oid(Oids.ServerAuth)];
@@ -175,7 +175,7 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void Leaves_that_would_outlive_their_CA_are_warned_of()
+    public void A_CA_that_expires_before_new_leaves_would_causes_a_warning()
     {
         EtcdCertificate ca = CertificateDocument.TryRead(_authority.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
 

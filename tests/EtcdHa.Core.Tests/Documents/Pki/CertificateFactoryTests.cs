@@ -9,7 +9,7 @@ public class CertificateFactoryTests
     [Theory]
     [InlineData(EtcdKeyAlgorithm.Rsa2048, 1675, 1679)]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256, 227, 227)]
-    public void Keys_have_the_size_of_kubeadms(EtcdKeyAlgorithm algorithm, int least, int most)
+    public void Key_files_have_the_same_size_as_those_of_kubeadm(EtcdKeyAlgorithm algorithm, int least, int most)
     {
         // The sizes come from stat.txt in the golden files. The size of an RSA key varies with the leading zeros of its integers.
         using PemWithKey authority = Make.Authority(algorithm);
@@ -17,7 +17,7 @@ public class CertificateFactoryTests
     }
 
     [Fact]
-    public void Certificates_have_the_size_of_kubeadms()
+    public void A_certificate_file_has_the_same_size_and_PEM_layout_as_that_of_kubeadm()
     {
         using PemWithKey authority = Make.Authority(EtcdKeyAlgorithm.Rsa2048);
         Assert.InRange(authority.Pem.Length, 1094 - 4, 1094);
@@ -29,7 +29,7 @@ public class CertificateFactoryTests
     [Theory]
     [InlineData(nameof(SubjectKeyIdentifierHash.Sha1))]
     [InlineData(nameof(SubjectKeyIdentifierHash.TruncatedSha256))]
-    public void Our_key_identifier_is_made_by_the_rule_asked_for_and_repeated_in_the_leaf(string rule)
+    public void The_CA_key_identifier_uses_the_requested_hash_and_is_repeated_in_the_leaf(string rule)
     {
         SubjectKeyIdentifierHash hash = Enum.Parse<SubjectKeyIdentifierHash>(rule);
         using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
@@ -43,7 +43,7 @@ public class CertificateFactoryTests
     }
 
     [Fact]
-    public void Validity_starts_five_minutes_early_and_loses_its_fraction_of_a_second()
+    public void Validity_starts_five_minutes_early_and_is_truncated_to_seconds()
     {
         using PemWithKey authority = Make.Authority();
         CertificateDocument certificate = CertificateDocument.TryRead(authority.Pem, out _)!;
@@ -66,12 +66,12 @@ public class CertificateFactoryTests
     // One key of this size can take ten seconds to generate.
     [Soak]
     [Fact]
-    public void An_RSA_4096_key_makes_a_chain_that_checks() => Every_algorithm_of_kubeadm_makes_a_chain_that_checks(EtcdKeyAlgorithm.Rsa4096);
+    public void An_RSA_4096_CA_issues_a_valid_chain() => An_ECDSA_P384_or_RSA_3072_CA_issues_a_valid_chain(EtcdKeyAlgorithm.Rsa4096);
 
     [Theory]
     [InlineData(EtcdKeyAlgorithm.EcdsaP384)]
     [InlineData(EtcdKeyAlgorithm.Rsa3072)]
-    public void Every_algorithm_of_kubeadm_makes_a_chain_that_checks(EtcdKeyAlgorithm algorithm)
+    public void An_ECDSA_P384_or_RSA_3072_CA_issues_a_valid_chain(EtcdKeyAlgorithm algorithm)
     {
         using PemWithKey authority = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
         using IssuingCa issuer = Make.Issuer(authority);
@@ -95,7 +95,7 @@ public class CertificateFactoryTests
     }
 
     [Fact]
-    public void A_member_called_as_the_CA_gets_no_authority_key_identifier_as_in_Go()
+    public void A_member_with_the_name_of_the_CA_gets_no_authority_key_identifier_as_in_Go()
     {
         using PemWithKey authority = Make.Authority();
         using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.PeerName, new EtcdMember("etcd-ca", "10.0.0.6")));
@@ -129,7 +129,7 @@ public class CertificateFactoryTests
     [Theory]
     [InlineData(0)]
     [InlineData(-1)]
-    public void A_validity_that_is_never_true_is_made_as_kubeadm_makes_it(int hours)
+    public void A_zero_or_negative_validity_is_applied_as_kubeadm_applies_it(int hours)
     {
         using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromHours(hours));
         using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ServerName), validity: TimeSpan.FromHours(hours));

@@ -16,7 +16,7 @@ public sealed class CertificateReviewTests
     [InlineData(359, EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 6)]
     [InlineData(366, EtcdCertificateState.Expired, EtcdCheckSeverity.Error, -1)]
     [InlineData(-2, EtcdCertificateState.NotYetValid, EtcdCheckSeverity.Error, 367)]
-    public void A_month_before_its_end_it_is_a_warning_and_a_week_before_an_error(
+    public void Expiry_is_a_warning_within_a_month_and_an_error_within_a_week(
         int days, EtcdCertificateState state, EtcdCheckSeverity severity, int left)
     {
         EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
@@ -24,7 +24,7 @@ public sealed class CertificateReviewTests
     }
 
     [Fact]
-    public void A_chain_is_followed_through_intermediates_and_ends_at_any_CA_that_is_trusted()
+    public void A_chain_is_valid_if_it_leads_through_its_intermediates_to_any_trusted_CA()
     {
         PemWithKey other = Make.Authority();
         Assert.Equal(EtcdCertificateState.Ok, Of(Leaf.Pem, other.Pem + Authority.Pem, Server).State);
@@ -41,14 +41,14 @@ public sealed class CertificateReviewTests
     }
 
     [Fact]
-    public void Names_of_the_topology_that_are_missing_are_told()
+    public void A_missing_SAN_of_the_topology_is_reported()
     {
         EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
         Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: IP 10.0.0.15"), Assert.Single(row.Findings));
     }
 
     [Fact]
-    public void A_CA_that_ends_before_its_leaf_and_one_beside_another_are_told()
+    public void A_CA_that_expires_before_its_leaf_and_a_bundle_of_CAs_are_reported()
     {
         PemWithKey old = Make.Authority(now: Make.Now.AddYears(-10).AddDays(60));
         Assert.Equal(EtcdCertificateState.CaExpiresFirst, Of(Make.Leaf(old, Server).Pem, old.Pem, Server).State);
@@ -59,7 +59,7 @@ public sealed class CertificateReviewTests
     }
 
     [Fact]
-    public void Of_several_findings_the_gravest_is_the_state_and_what_is_no_certificate_says_nothing_else()
+    public void The_most_severe_finding_is_the_state_and_an_unreadable_file_has_no_expiry()
     {
         EtcdCertificateStatus row = Of(Leaf.Pem, Make.Authority().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
         Assert.Equal(EtcdCertificateState.Expired, row.State);

@@ -13,7 +13,7 @@ public class GoldenCertificateTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Every_certificate_equals_kubeadms_in_every_byte_that_is_not_random(string name)
+    public void Every_certificate_matches_kubeadm_in_all_nonrandom_bytes(string name)
     {
         Assert.All(Outlines(new GoldenCase(name)), o => Assert.Equal(o.Theirs, o.Ours));
     }
@@ -44,7 +44,7 @@ public class GoldenCertificateTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_CAs_key_identifier_is_the_one_the_versions_rule_makes_of_its_key(string name)
+    public void The_CA_key_identifier_uses_the_hash_of_its_kubeadm_version(string name)
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
@@ -56,7 +56,7 @@ public class GoldenCertificateTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void What_kubeadm_made_is_accepted(string name)
+    public void Certificates_that_kubeadm_issued_pass_the_checks(string name)
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
@@ -80,7 +80,7 @@ public class GoldenCertificateTests
     }
 
     [Fact]
-    public void There_are_cases_of_both_generations()
+    public void The_golden_cases_include_old_and_new_kubeadm_versions()
     {
         string[] cases = [.. GoldenCase.WithCertificates];
         Assert.Contains("kubeadm-1.20.2/infra0", cases);

@@ -10,13 +10,13 @@ public class KubeadmCertificateRulesTests
     [Theory]
     [InlineData("1.28.15", "system:masters")]
     [InlineData("1.29.0", null)]
-    public void The_clients_organization_went_with_1_29(string version, string? organization)
+    public void Client_certificates_have_no_organization_since_1_29(string version, string? organization)
         => Assert.Equal(organization, Of(version).ClientOrganization);
 
     [Theory]
     [InlineData("1.21.14", false)]
     [InlineData("1.22.0", true)]
-    public void The_CA_names_itself_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).CaHasDnsSan);
+    public void The_CA_has_a_DNS_SAN_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).CaHasDnsSan);
 
     [Theory]
     [InlineData("1.24.17", false, 0)]
@@ -30,13 +30,13 @@ public class KubeadmCertificateRulesTests
     [InlineData("1.27.4", true, 0)]
     [InlineData("1.27.5", true, 5)]
     [InlineData("1.28.0", true, 5)]
-    public void The_CAs_serial_and_start_changed_with_1_28_and_in_patches_before(string version, bool random, int minutes)
+    public void The_CA_has_a_random_serial_and_is_backdated_since_1_28_and_in_backported_patches(string version, bool random, int minutes)
         => Assert.Equal((random, TimeSpan.FromMinutes(minutes)), (Of(version).CaSerialIsRandom, Of(version).CaBackdating));
 
     [Theory]
     [InlineData("1.30.14", null)]
     [InlineData("1.31.0", 5)]
-    public void A_leaf_begins_with_its_CA_before_1_31(string version, int? minutes)
+    public void Leaves_are_backdated_by_five_minutes_since_1_31(string version, int? minutes)
         => Assert.Equal(minutes is { } m ? TimeSpan.FromMinutes(m) : null, Of(version).LeafBackdating);
 
     [Theory]
@@ -61,7 +61,7 @@ public class KubeadmCertificateRulesTests
     }
 
     [Fact]
-    public void Before_1_19_SANs_stay_as_given_with_the_address_the_page_repeats()
+    public void SANs_are_not_sorted_and_the_member_address_is_repeated_before_1_19()
     {
         EtcdTopology topology = Make.Topology(EtcdKeyAlgorithm.EcdsaP256, new EtcdMember("zeta", "10.0.0.6") { ServerCertSans = ["alpha", "alpha"] });
         CertificateProfile old = KubeadmCertificates.LeavesOf(topology with { KubernetesVersion = "v1.18.20" }, topology.Members[0])[0];
@@ -74,7 +74,7 @@ public class KubeadmCertificateRulesTests
     [Theory]
     [InlineData("v1.30.14")]
     [InlineData("v1.31.0")]
-    public void A_leaf_made_a_year_later_begins_where_the_version_says(string version)
+    public void A_leaf_is_valid_from_the_start_of_its_CA_before_1_31_and_from_its_creation_afterwards(string version)
     {
         KubeadmCertificateRules rules = Of(version);
         DateTimeOffset later = Make.Now.AddDays(365);
@@ -89,7 +89,7 @@ public class KubeadmCertificateRulesTests
     }
 
     [Fact]
-    public void A_CA_with_an_identifier_is_repeated_by_the_leaves_of_every_version()
+    public void A_leaf_of_an_old_version_has_an_authority_key_identifier_if_its_CA_has_a_key_identifier()
     {
         using PemWithKey ca = Make.Authority();
         using IssuingCa issuer = Make.Issuer(ca);

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 public class KubeadmCertificatesTests
 {
     [Fact]
-    public void SANs_are_what_kubeadm_says_it_signs()
+    public void SANs_match_those_in_the_kubeadm_log()
     {
         EtcdMember member = new("infra0", "10.0.0.6")
         {
@@ -40,7 +40,7 @@ public class KubeadmCertificatesTests
     [InlineData("[::1]")]
     [InlineData("[::1]:2379")]
     [InlineData("")]
-    public void What_only_NET_takes_for_an_address_is_none(string text) => Assert.Null(IpLiteral.ParseSloppy(text));
+    public void Address_forms_that_only_dotnet_accepts_are_rejected(string text) => Assert.Null(IpLiteral.ParseSloppy(text));
 
     [Theory]
     [InlineData("Infra0")]

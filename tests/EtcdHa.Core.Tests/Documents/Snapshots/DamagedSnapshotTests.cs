@@ -13,7 +13,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     private static readonly byte[] Whole = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
 
     [Fact]
-    public void Fault66_A_changed_byte_is_found_wherever_it_is()
+    public void Fault66_A_changed_byte_is_detected_at_any_position()
     {
         byte[] bytes = File.ReadAllBytes(Golden.PathOf("snapshots/small.db"));
         Assert.Equal(EtcdSnapshotIntegrity.Verified, Read(bytes).Integrity);
@@ -27,10 +27,10 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
 
     [Soak]
     [Fact]
-    public void Every_changed_byte_is_found() => Fault66_A_changed_byte_is_found_wherever_it_is();
+    public void Every_changed_byte_is_detected() => Fault66_A_changed_byte_is_detected_at_any_position();
 
     [Fact]
-    public void Fault67_A_copied_database_is_not_sealed()
+    public void Fault67_A_copied_database_is_reported_as_having_no_checksum()
     {
         EtcdSnapshot read = Read(Whole[..^SHA256.HashSizeInBytes]);
         Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, read.Integrity);
@@ -38,7 +38,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_meta_page_that_was_cut_off_while_it_was_written_leaves_the_other()
+    public void A_database_with_one_damaged_meta_page_is_still_readable()
     {
         byte[] bytes = Whole[..^SHA256.HashSizeInBytes];
         bytes[40] ^= 1;
@@ -50,7 +50,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData(70, EtcdSnapshotFault.NotDatabase)]
     [InlineData(3 * Page, EtcdSnapshotFault.Truncated)]
     [InlineData((9 * Page) + 32, EtcdSnapshotFault.Truncated)]
-    public void Fault31_An_incomplete_file_is_told(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(Whole[..length]).Findings[^1].Fault);
+    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(Whole[..length]).Findings[^1].Fault);
 
     [Theory]
     [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // another page's number
@@ -62,7 +62,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData((4 * Page) + 16 + 8, 4, EtcdSnapshotFault.PageUsedTwice)] // a branch that leads to itself
     [InlineData((4 * Page) + 16 + 8, 99, EtcdSnapshotFault.PageOutOfRange)]
     [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // a key that is longer than the page
-    public void Fault31_Damage_under_a_good_seal_is_told(int position, int value, EtcdSnapshotFault fault)
+    public void Fault31_A_damaged_page_is_reported_even_if_the_checksum_is_valid(int position, int value, EtcdSnapshotFault fault)
     {
         byte[] bytes = [.. Whole];
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(position), value);
@@ -72,11 +72,11 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Fault31_Any_bytes_end_with_a_finding() => ReadDamaged(seed: 20261126, count: 500);
+    public void Fault31_Random_damage_is_read_without_an_exception() => ReadDamaged(seed: 20261126, count: 500);
 
     [Soak]
     [Fact]
-    public void New_random_damage_ends_with_a_finding() => ReadDamaged(Random.Shared.Next(), count: 20_000);
+    public void Random_damage_from_a_new_seed_is_read_without_an_exception() => ReadDamaged(Random.Shared.Next(), count: 20_000);
 
     private void ReadDamaged(int seed, int count)
     {

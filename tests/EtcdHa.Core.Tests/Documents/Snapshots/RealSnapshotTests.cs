@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Documents.Snapshots;
 public sealed class RealSnapshotTests
 {
     [Fact]
-    public async Task A_snapshot_has_the_hash_of_the_member_it_is_of()
+    public async Task A_snapshot_has_the_same_data_hash_as_its_member()
     {
         using var ca = new TestCa();
         using var files = new TemporaryFolder();

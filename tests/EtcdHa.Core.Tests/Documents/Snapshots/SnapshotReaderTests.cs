@@ -10,7 +10,7 @@ public sealed class SnapshotReaderTests
     public static TheoryData<string> Versions => ["3.4.23", "3.5.16", "3.5.30", "3.6.14", "3.7.0"];
 
     [Theory, MemberData(nameof(Versions))]
-    public void Says_what_snapshot_status_says(string version)
+    public void The_result_matches_the_output_of_snapshot_status(string version)
     {
         EtcdSnapshot read = Read(Bytes(version));
         JsonElement status = Json(version, "snapshot-status.json");
@@ -27,14 +27,14 @@ public sealed class SnapshotReaderTests
     }
 
     [Theory, MemberData(nameof(Versions))]
-    public void A_few_pages_tell_how_far_it_has_come(string version)
+    public void ReadPosition_returns_the_same_position_as_a_full_read(string version)
     {
         using var file = new MemoryStream(Bytes(version));
         Assert.Equal(DataPosition.Of(Read(Bytes(version))), SnapshotContent.ReadPosition(file, default));
     }
 
     [Theory, MemberData(nameof(Versions))]
-    public void Has_the_members_own_hash(string version)
+    public void The_data_hash_matches_the_HashKV_of_the_member(string version)
     {
         EtcdSnapshot read = Read(Bytes(version));
         JsonElement member = Json(version, "endpoint-hashkv.json")[0].GetProperty("HashKV");
@@ -43,7 +43,7 @@ public sealed class SnapshotReaderTests
     }
 
     [Fact]
-    public void K2_The_entries_that_raised_the_revision_of_a_restored_cluster_are_not_keys()
+    public void The_entries_that_raised_the_revision_of_a_restored_cluster_are_not_keys()
     {
         EtcdSnapshot read = Read(File.ReadAllBytes(Golden.PathOf("snapshots/restored.db")));
         Assert.Equal((1, 3405318797u), (read.Keys, read.DataHash));
@@ -51,7 +51,7 @@ public sealed class SnapshotReaderTests
 
     // 3.4 is omitted: its member was queried for its newest revision, which the snapshot does not contain.
     [Theory, InlineData("3.5.16"), InlineData("3.5.30"), InlineData("3.6.14"), InlineData("3.7.0")]
-    public void Has_the_members_own_hash_when_they_have_compacted_more(string version)
+    public void The_data_hash_matches_the_HashKV_of_the_member_after_a_later_compaction(string version)
     {
         using var file = new MemoryStream(Bytes(version));
         JsonElement member = Json(version, "endpoint-hashkv-after-compact-to-79.json")[0].GetProperty("HashKV");
@@ -60,7 +60,7 @@ public sealed class SnapshotReaderTests
     }
 
     [Theory, MemberData(nameof(Versions))]
-    public void Tells_whose_it_is(string version)
+    public void The_members_term_and_cluster_version_match_those_of_the_source_cluster(string version)
     {
         EtcdSnapshot read = Read(Bytes(version));
         JsonElement status = Json(version, "endpoint-status.json")[0].GetProperty("Status");

@@ -39,7 +39,7 @@ public sealed class ApiServerManifestTests
     private static readonly string[] New = ["https://10.0.0.7:2379", "https://10.0.0.8:2379", "https://[fd00::9]:2379"];
 
     [Fact]
-    public void Other_endpoints_change_one_argument_and_no_other_byte()
+    public void Replacing_the_endpoints_changes_only_the_etcd_servers_argument()
     {
         ApiServerManifest found = ApiServerManifest.Read(OfKubeadm)!;
 
@@ -72,7 +72,7 @@ public sealed class ApiServerManifestTests
     }
 
     [Fact]
-    public void Files_that_an_API_server_without_TLS_was_not_told_of_are_added()
+    public void TLS_flags_are_added_to_an_API_server_that_has_none()
     {
         string manifest = string.Join('\n', OfKubeadm.Split('\n').Where(l => !l.Contains("file=", StringComparison.Ordinal)))
             .Replace("https://10.0.0.6:2379,https://10.0.0.7:2379", "http://10.0.0.6:2379", StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class ApiServerManifestTests
     [Theory]
     [InlineData("containers: [{command: [kube-apiserver, '--etcd-servers=https://10.0.0.6:2379']}]")]
     [InlineData("containers:\n  - command:\n    - >-\n      --etcd-servers=https://10.0.0.6:2379,\n      https://10.0.0.7:2379")]
-    public void What_does_not_stand_on_a_line_of_its_own_is_read_but_not_changed(string spec)
+    public void A_flag_that_is_not_on_its_own_line_is_read_but_not_edited(string spec)
     {
         ApiServerManifest found = ApiServerManifest.Read("spec:\n  " + spec + "\n")!;
 
@@ -99,5 +99,5 @@ public sealed class ApiServerManifestTests
     [InlineData("spec: {containers: [{command: [etcd, --name=infra0]}]}")]
     [InlineData("spec: {containers: [{command: [sh, -c, 'exec kube-apiserver --etcd-servers=https://10.0.0.6:2379']}]}")]
     [InlineData("\t:")]
-    public void What_names_no_etcd_is_none(string text) => Assert.Null(ApiServerManifest.Read(text));
+    public void A_manifest_without_an_etcd_servers_flag_is_read_as_null(string text) => Assert.Null(ApiServerManifest.Read(text));
 }

@@ -15,7 +15,7 @@ public sealed class EtcdManifestTests
     [InlineData("1.36.3", 0)]
     [InlineData("1.36.3", 1)]
     [InlineData("1.36.3", 2)]
-    public void The_pages_manifest_is_kubeadms_byte_for_byte(string version, int member)
+    public void The_manifest_of_the_kubeadm_guide_matches_kubeadm_byte_for_byte(string version, int member)
     {
         EtcdTopology topology = Samples.Page("v" + version);
 
@@ -25,7 +25,7 @@ public sealed class EtcdManifestTests
     [Theory]
     [InlineData("1.32.13")]
     [InlineData("1.36.3")]
-    public void The_ipv6_manifest_is_kubeadms_byte_for_byte(string version)
+    public void The_IPv6_manifest_matches_kubeadm_byte_for_byte(string version)
     {
         EtcdTopology topology = Samples.PageOnIPv6("v" + version);
 
@@ -33,7 +33,7 @@ public sealed class EtcdManifestTests
     }
 
     [Fact]
-    public void The_token_stands_right_after_the_cluster_state()
+    public void The_token_flag_directly_follows_the_cluster_state_flag()
     {
         EtcdTopology topology = Samples.Page() with { InitialClusterToken = "etcd-cluster-1" };
 
@@ -45,7 +45,7 @@ public sealed class EtcdManifestTests
     }
 
     [Fact]
-    public void Another_metrics_port_moves_the_probes_with_it()
+    public void A_custom_metrics_port_also_applies_to_the_probes()
     {
         EtcdTopology topology = Samples.Page() with { MetricsPort = 2391 };
 
@@ -102,7 +102,7 @@ public sealed class EtcdManifestTests
     [InlineData("1.33.13", "v1.33.0", "3.5.24-0", "experimental-initial-corrupt-check", "port: 2381")]
     [InlineData("1.34.9", "v1.33.0", "3.5.24-0", "experimental-initial-corrupt-check", "port: probe-port")]
     [InlineData("1.36.3", "v1.35.0", "3.6.8-0", "feature-gates", "port: probe-port")]
-    public void A_kubeadm_newer_than_the_cluster_has_its_own_shape_and_map_of_images(string kubeadm, string kubernetes, string tag, string flag, string port)
+    public void A_kubeadm_newer_than_the_cluster_uses_its_own_manifest_layout_and_image_tags(string kubeadm, string kubernetes, string tag, string flag, string port)
     {
         KubeadmEtcdConfig config = Config(kubernetes);
 
@@ -114,7 +114,7 @@ public sealed class EtcdManifestTests
     }
 
     [Fact]
-    public void A_slash_at_the_end_of_the_certificates_directory_shows_where_kubeadm_concatenates()
+    public void A_trailing_slash_of_the_certificates_directory_is_doubled_in_the_volume_paths_as_in_kubeadm()
     {
         string manifest = EtcdPodWriter.Write(EtcdPodSpec.Of(Config("v1.36.3") with { CertificatesDirectory = "/data/pki/" }));
 
@@ -127,7 +127,7 @@ public sealed class EtcdManifestTests
     [InlineData("FD00:0010::0007", "https://[fd00:10::7]:2379")]
     [InlineData("::ffff:10.0.0.6", "https://10.0.0.6:2379")]
     [InlineData("010.0.0.06", "https://10.0.0.6:2379")]
-    public void The_advertise_address_stands_in_the_manifest_as_go_prints_it(string address, string url)
+    public void The_advertise_address_is_formatted_as_Go_formats_it(string address, string url)
     {
         EtcdPodSpec spec = EtcdPodSpec.Of(Config("v1.36.3") with { AdvertiseAddress = address, NodeName = " Infra0 " });
 
@@ -136,7 +136,7 @@ public sealed class EtcdManifestTests
     }
 
     [Fact]
-    public void A_startup_probe_of_no_time_has_no_threshold_as_the_api_omits_a_zero()
+    public void A_zero_health_check_timeout_omits_the_failure_threshold_of_the_startup_probe()
     {
         string manifest = EtcdPodWriter.Write(Spec("1.36.3") with { HealthCheckTimeout = TimeSpan.Zero });
 
@@ -144,7 +144,7 @@ public sealed class EtcdManifestTests
     }
 
     [Fact]
-    public void Odd_values_of_extra_arguments_stand_as_kubeadms_serializer_writes_them()
+    public void Special_characters_in_extra_arguments_are_serialized_as_kubeadm_serializes_them()
     {
         string words = string.Join(' ', Enumerable.Repeat("word", 20));
         string manifest = EtcdPodWriter.Write(Spec("1.36.3") with
@@ -178,7 +178,7 @@ public sealed class EtcdManifestTests
     [InlineData("https://[fd00:10::6]:2379", "fd00:10::6")]
     [InlineData("https://infra0.example.com:2379", "127.0.0.1")]
     [InlineData(null, "127.0.0.1")]
-    public void Before_1_16_the_probe_asks_the_first_listen_url_at_kubeadms_port(string? urls, string address)
+    public void Before_1_16_the_probe_uses_the_first_listen_address_and_the_default_port(string? urls, string address)
     {
         EtcdPodSpec spec = EtcdPodSpec.Of(Config("v1.15.12") with { ExtraArgs = urls is null ? [] : [new("listen-client-urls", urls)] });
 

@@ -52,7 +52,7 @@ public sealed class FlagOrderTests
     }
 
     [Fact]
-    public void A_quoted_flag_that_spans_lines_moves_as_a_whole()
+    public void A_reordered_manifest_with_multiline_flags_is_kept()
     {
         EtcdTopology topology = Samples.Page("v1.34.4") with
         {
@@ -69,7 +69,7 @@ public sealed class FlagOrderTests
     [InlineData("--snapshot-count=10000", "--snapshot-count=5")]
     [InlineData("    - --snapshot-count=10000\n", "    - --snapshot-count=10000\n    - --enable-pprof\n")]
     [InlineData("hostNetwork: true", "hostNetwork: false")]
-    public void Any_other_difference_replaces_the_manifest_in_kubeadms_order(string old, string changed)
+    public void Any_other_difference_replaces_the_manifest_with_the_desired_one(string old, string changed)
     {
         string found = Reordered(Desired.Replace(old, changed, StringComparison.Ordinal), 0);
 
@@ -78,7 +78,7 @@ public sealed class FlagOrderTests
     }
 
     [Fact]
-    public void A_comment_is_kept()
+    public void A_reordered_manifest_with_a_comment_is_kept()
     {
         string found = "# edited\n" + Reordered(Desired, 1);
 
@@ -87,7 +87,7 @@ public sealed class FlagOrderTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void The_order_does_not_change_what_is_imported(int seed)
+    public void Flag_order_does_not_affect_the_imported_topology(int seed)
     {
         ObservedMember[] members = ManifestImportTests.Members(Desired);
         ObservedMember[] reordered = [.. members.Select((m, i) => m with { Manifest = Reordered(m.Manifest, seed + i) })];

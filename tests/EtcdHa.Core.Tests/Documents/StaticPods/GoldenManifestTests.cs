@@ -27,7 +27,7 @@ public sealed class GoldenManifestTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_manifest_of_a_golden_case_is_kubeadms(string folder)
+    public void The_manifest_of_each_golden_case_matches_kubeadm(string folder)
     {
         var golden = new GoldenCase(folder);
 
@@ -36,7 +36,7 @@ public sealed class GoldenManifestTests
 
     [Theory]
     [MemberData(nameof(Public))]
-    public void The_manifest_of_a_real_cluster_is_what_we_write_for_its_version(string file)
+    public void The_manifest_of_a_real_cluster_matches_the_one_generated_for_its_version(string file)
     {
         string expected = Golden.Text("public/" + file);
         KubernetesVersion[] versions = [.. Versions(file, expected)];
@@ -58,7 +58,7 @@ public sealed class GoldenManifestTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_images_of_a_golden_case_are_kubeadms(string folder)
+    public void The_images_of_each_golden_case_match_kubeadm(string folder)
     {
         var golden = new GoldenCase(folder);
 

@@ -8,7 +8,7 @@ public sealed class ManifestDifferenceTests
     private static readonly string Wanted = EtcdManifest.Write(Samples.Page(), Samples.Page().Members[0]);
 
     [Fact]
-    public void A_flag_that_has_another_value_is_missing_or_is_too_many_is_named_with_both_values()
+    public void Changed_missing_and_extra_flags_are_reported_with_desired_and_actual_values()
     {
         string found = Wanted
             .Replace("--name=infra0", "--name=web", StringComparison.Ordinal)
@@ -26,7 +26,7 @@ public sealed class ManifestDifferenceTests
     [InlineData("    - --name=infra0\n", "    - --name=web\n", false)]
     [InlineData("  hostNetwork: true\n", "", false)]
     [InlineData("apiVersion: v1\n", "apiVersion: *v1\n", false)]
-    public void Only_what_the_kubelet_reads_makes_another_pod(string text, string other, bool isSame)
+    public void Manifests_are_the_same_pod_if_they_differ_only_in_formatting_or_comments(string text, string other, bool isSame)
     {
         string found = Wanted.Replace(text, other, StringComparison.Ordinal);
 
@@ -35,7 +35,7 @@ public sealed class ManifestDifferenceTests
     }
 
     [Fact]
-    public void Another_image_is_named()
+    public void A_different_image_is_reported()
     {
         ManifestDifference image = Assert.Single(Between(Wanted.Replace("registry.k8s.io/etcd:", "registry.example/etcd:", StringComparison.Ordinal)));
         Assert.Equal("image", image.Name);
@@ -43,7 +43,7 @@ public sealed class ManifestDifferenceTests
     }
 
     [Fact]
-    public void What_differs_in_form_alone_is_no_difference_of_flags() => Assert.Empty(Between("# a comment\n" + Wanted));
+    public void A_comment_is_not_a_difference() => Assert.Empty(Between("# a comment\n" + Wanted));
 
     [Theory]
     [InlineData("")]
@@ -51,10 +51,10 @@ public sealed class ManifestDifferenceTests
     [InlineData("spec: 1\n")]
     [InlineData("spec:\n  containers: []\n")]
     [InlineData("spec:\n  containers:\n  - image: x\n")]
-    public void What_is_no_manifest_is_told_apart(string found) => Assert.Null(EtcdPod.Parse(found));
+    public void Text_that_is_not_an_etcd_manifest_is_parsed_as_null(string found) => Assert.Null(EtcdPod.Parse(found));
 
     [Fact]
-    public void A_flag_that_stands_twice_counts_with_both_values() => Assert.Equal(
+    public void A_repeated_flag_is_compared_with_all_its_values() => Assert.Equal(
         [new("--a", "1 and 2", "1"), new("--b", "true", null)], ManifestDifference.OfFlags(["etcd", "--a=1", "--a=2", "-b"], ["/usr/bin/etcd", "--a=1"]));
 
     private static IReadOnlyList<ManifestDifference> Between(string found) => ManifestDifference.Between(EtcdPod.Parse(Wanted)!, EtcdPod.Parse(found)!);

@@ -25,7 +25,7 @@ public sealed class ManifestImportTests
 
     [Theory]
     [MemberData(nameof(OfPage))]
-    public void A_cluster_of_the_pages_configuration_is_imported_without_a_loss(string file)
+    public void A_cluster_built_with_the_kubeadm_guide_is_imported_without_loss(string file)
     {
         ObservedMember[] members = Members(Golden.Text(file));
 
@@ -37,7 +37,7 @@ public sealed class ManifestImportTests
 
     [Theory]
     [MemberData(nameof(OfDefaults))]
-    public void One_of_kubeadms_defaults_differs_in_what_the_page_sets_and_in_nothing_else(string file)
+    public void A_default_kubeadm_manifest_is_reproduced_except_for_the_initial_cluster_state(string file)
     {
         ObservedMember member = Assert.Single(Members(Golden.Text(file)));
 
@@ -50,7 +50,7 @@ public sealed class ManifestImportTests
     // These cases have a 3.5 image with 3.6 flags, or flags that were invented to test kubeadm.
     [Theory]
     [MemberData(nameof(Unfit))]
-    public void One_with_which_no_etcd_starts_is_refused(string file)
+    public void A_manifest_with_which_etcd_cannot_start_is_refused(string file)
     {
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(Members(Golden.Text(file)), new()));
 
@@ -63,7 +63,7 @@ public sealed class ManifestImportTests
     [InlineData(null, null, "v1.32.3", "v1.32.13")]
     [InlineData(null, "v1.32.10", "v1.33.7", "v1.32.10")]
     [InlineData("v1.33.6", "v1.32.10", "v1.32.10", "v1.33.6")]
-    public void Of_versions_with_the_same_manifest_the_one_asked_for_then_the_configurations_then_the_kubelets_is_taken(
+    public void The_given_version_is_preferred_then_the_configured_version_then_the_kubelet_version(
         string? given, string? configured, string? kubelet, string expected)
     {
         ObservedSettings settings = new() { KubernetesVersion = given, ConfiguredVersion = configured, KubeletVersion = kubelet };
@@ -74,7 +74,7 @@ public sealed class ManifestImportTests
     }
 
     [Fact]
-    public void What_members_have_of_their_own_stays_theirs()
+    public void Arguments_and_SANs_of_a_single_member_are_imported_per_member()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         ObservedMember With(ObservedMember member, string more) => member with
@@ -100,7 +100,7 @@ public sealed class ManifestImportTests
     [InlineData(" --name=infra0\n", " -name=infra0\n")]
     [InlineData("initial-cluster-state=new", "initial-cluster-state=existing")]
     [InlineData(",infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380", "")]
-    public void A_manifest_in_another_hand_gives_the_same_topology(string theirs, string other)
+    public void Other_flag_syntax_or_bootstrap_values_give_the_same_topology(string theirs, string other)
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
@@ -113,7 +113,7 @@ public sealed class ManifestImportTests
     }
 
     [Fact]
-    public void Variables_in_the_place_of_flags_are_flags_and_the_others_stay()
+    public void A_data_directory_variable_becomes_a_setting_and_other_variables_are_kept()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         static string Changed(string manifest) => manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
@@ -143,7 +143,7 @@ public sealed class ManifestImportTests
     [Theory]
     [InlineData("image: registry.k8s.io/etcd:3.6.8-0", "image: registry.k8s.io/etcd@sha256:0", "image")]
     [InlineData("  - command:\n", "  - commands:\n", "manifest")]
-    public void What_no_topology_can_say_is_refused_and_named(string theirs, string other, string what)
+    public void An_unsupported_manifest_is_refused_and_the_error_names_the_value(string theirs, string other, string what)
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         members[0] = members[0] with { Manifest = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal) };

@@ -132,7 +132,7 @@ public sealed class ManifestShapeTests
     [InlineData("key-file", "server.crt")]
     [InlineData("peer-key-file", "server.key")]
     [InlineData("peer-trusted-ca-file", "peer-ca.crt")]
-    public void No_certificates_are_issued_that_would_overwrite_each_other_or_that_the_peers_may_reject(string flag, string file)
+    public void A_certificate_layout_with_shared_files_or_a_separate_peer_CA_is_refused_for_issuing(string flag, string file)
     {
         EtcdTopology topology = Import("comments").Topology with { ExtraArgs = [new(flag, "/etc/kubernetes/pki/etcd/" + file)] };
 

@@ -17,7 +17,7 @@ public sealed class RestartedPodTests
     [InlineData("metadata: {name: x}\n", null)]
     [InlineData("metadata:\n  annotations: {a: b}\n", null)]
     [InlineData("{\"metadata\": {\"name\": \"x\"}}", null)]
-    public void Only_the_annotation_changes(string manifest, string? expected) => Assert.Equal(expected, RestartedPod.Annotate(manifest, Now));
+    public void Only_the_annotation_is_added_and_flow_style_metadata_is_not_edited(string manifest, string? expected) => Assert.Equal(expected, RestartedPod.Annotate(manifest, Now));
 
     [Fact]
     public void A_second_restart_replaces_the_annotation()

@@ -15,7 +15,7 @@ public sealed class AccessPolicyTests
     [InlineData(1501, false, "1501:1501 400", "1501:1501 400")]
     [InlineData(1501, false, "0:1501 640", "0:1501 640")]
     [InlineData(1501, true, "0:0 600", "1501:1501 600")]
-    public void F05_F06_A_key_keeps_its_owner_and_mode_if_they_are_safe_and_etcd_can_read_it(int etcd, bool keeps, string found, string expected)
+    public void A_key_keeps_its_owner_and_mode_if_they_are_safe_and_etcd_can_read_it(int etcd, bool keeps, string found, string expected)
     {
         string[] parts = found.Split(' ', ':');
         PathState key = PathState.Absent with

@@ -10,11 +10,11 @@ public sealed class StepComparerTests
     private static readonly UnitState Running = new("loaded", "active", "running", "enabled", 1000, ["/usr/bin/kubelet", "--config=/etc/kubernetes/kubelet-etcd.yaml"]);
 
     [Fact]
-    public void The_hash_of_a_step_is_that_of_its_content_also_when_it_was_made_from_another_step()
+    public void A_copied_step_with_new_content_has_a_new_hash()
         => Assert.NotEqual(Key.Sha256, (Key with { Content = "other"u8.ToArray() }).Sha256);
 
     [Fact]
-    public void A_file_that_is_not_there_is_created()
+    public void A_missing_file_is_created()
     {
         StepChange change = Compare(Key, PathState.Absent);
 
@@ -74,7 +74,7 @@ public sealed class StepComparerTests
         => Assert.Equal(EtcdChange.Unchanged, Compare(Kubelet, Running, configModifiedAt: 999).Change);
 
     [Fact]
-    public void A_unit_is_restarted_when_its_file_was_placed_after_it_started_as_after_an_interrupted_run()
+    public void A_unit_is_restarted_if_its_file_changed_after_the_unit_started()
         => Wording.Approve(Compare(Kubelet, Running, configModifiedAt: 1001).Reason);
 
     [Fact]

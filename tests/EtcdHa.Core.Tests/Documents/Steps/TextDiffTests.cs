@@ -8,12 +8,12 @@ public sealed class TextDiffTests
     public void Equal_texts_have_no_difference() => Assert.Equal("", TextDiff.Unified("a\nb\n", "a\nb\n"));
 
     [Fact]
-    public void A_changed_line_stands_among_three_lines_around_it() => Assert.Equal(
+    public void A_changed_line_has_three_lines_of_context() => Assert.Equal(
         "@@ -2,7 +2,7 @@\n b\n c\n d\n-e\n+E\n f\n g\n h\n",
         TextDiff.Unified("a\nb\nc\nd\ne\nf\ng\nh\ni\n", "a\nb\nc\nd\nE\nf\ng\nh\ni\n"));
 
     [Fact]
-    public void Changes_far_apart_are_two_hunks_and_near_ones_one()
+    public void Distant_changes_are_separate_hunks_and_close_changes_are_one()
     {
         string[] lines = [.. Enumerable.Range(0, 20).Select(i => $"l{i}")];
         string Changed(params int[] at) => string.Join('\n', lines.Select((l, i) => at.Contains(i) ? l + "!" : l)) + "\n";
@@ -26,7 +26,7 @@ public sealed class TextDiffTests
     [InlineData("", "a\n", "@@ -0,0 +1,1 @@\n+a\n")]
     [InlineData("a\n", "", "@@ -1,1 +0,0 @@\n-a\n")]
     [InlineData("a\r\nb\r\n", "a\nb\n", "")]
-    public void An_empty_text_and_other_line_ends_are_taken(string before, string after, string expected) => Assert.Equal(expected, TextDiff.Unified(before, after));
+    public void Empty_texts_are_compared_and_line_endings_are_ignored(string before, string after, string expected) => Assert.Equal(expected, TextDiff.Unified(before, after));
 
     [Theory]
     [InlineData("  token: abcdef.0123456789abcdef", "-  token: (hidden)")]
@@ -42,12 +42,12 @@ public sealed class TextDiffTests
     [InlineData("    - --initial-cluster-token=etcd-1", "-    - --initial-cluster-token=etcd-1")]
     [InlineData("    - --key-file=/etc/x.key", "-    - --key-file=/etc/x.key")]
     [InlineData("ExecStart=/usr/bin/kubelet --manifest-url-header=Authorization:sesame", "-ExecStart=/usr/bin/kubelet --manifest-url-header=(hidden)")]
-    public void What_looks_like_a_secret_in_a_foreign_file_is_hidden(string line, string shown)
+    public void Values_that_look_like_secrets_are_hidden(string line, string shown)
         => Assert.Contains(shown + "\n", TextDiff.Unified(line + "\n", "other\n"), StringComparison.Ordinal);
 
     // Applying the diff as patch(1) does verifies its line numbers.
     [Fact]
-    public void A_difference_of_any_two_texts_leads_from_one_to_the_other()
+    public void Applying_the_diff_of_two_random_texts_gives_the_second_text()
     {
         var random = new Random(20261126);
         for (int i = 0; i < 200; i++)

@@ -7,7 +7,7 @@ public sealed class BackupRetentionTests
     private static readonly DateTimeOffset Newest = new(2026, 12, 23, 10, 30, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Each_rule_keeps_its_own_and_each_cluster_is_counted_by_itself()
+    public void Each_retention_rule_keeps_its_backups_and_each_cluster_is_counted_separately()
     {
         // Every half hour for ten days.
         EtcdBackup[] backups = [.. Enumerable.Range(0, 480).Select(i => Backup("a", i * 0.5))];
@@ -22,7 +22,7 @@ public sealed class BackupRetentionTests
     }
 
     [Fact]
-    public void The_newest_verified_backup_stays_and_one_that_is_damaged_since_is_none()
+    public void The_newest_verified_backup_that_is_still_intact_is_kept()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2), Backup("a", 3)];
         var retention = new BackupRetention(1, 0, 0, 0);
@@ -39,7 +39,7 @@ public sealed class BackupRetentionTests
     }
 
     [Fact]
-    public void A_verified_backup_stands_for_its_day_rather_than_a_newer_one_that_is_not()
+    public void The_daily_rule_prefers_a_verified_backup_to_a_newer_unverified_backup()
     {
         EtcdBackup[] backups = [Backup("a", 0), Backup("a", 24, isVerified: false), Backup("a", 25)];
         Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
@@ -54,7 +54,7 @@ public sealed class BackupRetentionTests
     }
 
     [Fact]
-    public void A_late_backup_of_a_member_without_a_leader_is_neither_first_nor_kept_instead_of_the_good_one()
+    public void A_later_backup_of_a_member_without_a_leader_ranks_below_the_good_backup_and_is_deleted()
     {
         EtcdBackup good = At(Backup("a", 5), 27), stale = At(Backup("a", 0), 7) with { HasLeader = false };
 

@@ -23,7 +23,7 @@ public sealed class BackupScheduleTests
     [InlineData("Ok Failing Ok", 13, EtcdBackupScheduleState.Stale)]
     [InlineData("Ok Ok Missing", 11, EtcdBackupScheduleState.Missing)]
     [InlineData("Ok Ok Missing", 13, EtcdBackupScheduleState.Missing)]
-    public void A_cluster_s_backups_are_well_only_where_all_was_seen_and_one_is_new(string hosts, int? hoursAgo, EtcdBackupScheduleState state)
+    public void The_schedule_is_Ok_only_if_all_hosts_are_Ok_and_the_last_backup_is_recent(string hosts, int? hoursAgo, EtcdBackupScheduleState state)
     {
         EtcdTopology topology = Samples.Page();
         var schedule = new EtcdBackupSchedule
@@ -44,7 +44,7 @@ public sealed class BackupScheduleTests
     [InlineData(60, 20, "00,01,02,03,04,05,06,07,08,09,10,11,12,13,14,15,16,17,18,19,20,21,22,23:20:00 UTC")]
     [InlineData(480, 160, "02,10,18:40:00 UTC")]
     [InlineData(1440, 960, "16:00:00 UTC")]
-    public void A_host_s_turns_are_times_that_systemd_reads(int intervalMinutes, double turnMinutes, string calendar)
+    public void The_backup_times_of_a_host_form_a_valid_systemd_calendar_expression(int intervalMinutes, double turnMinutes, string calendar)
     {
         Assert.Equal(calendar, BackupUnits.Calendar(TimeSpan.FromMinutes(intervalMinutes), TimeSpan.FromMinutes(turnMinutes)));
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-analyze"), "systemd is not installed");
@@ -53,7 +53,7 @@ public sealed class BackupScheduleTests
 
     [Integration]
     [Fact]
-    public async Task A_host_that_cannot_be_asked_is_unknown_and_says_why()
+    public async Task A_host_that_cannot_be_queried_is_Unknown_with_a_reason()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         cluster["infra1"].Install("systemctl", "exit 1");
@@ -65,7 +65,7 @@ public sealed class BackupScheduleTests
 
     [Integration]
     [Fact]
-    public async Task Backups_of_a_cluster_that_was_there_before_do_not_count()
+    public async Task Backups_of_an_earlier_cluster_on_the_same_host_do_not_count()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         string wal = cluster.Topology.DataDirectory + "/member/wal/0.wal";

@@ -16,7 +16,7 @@ public sealed class BackupTimerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task D9_A_stopped_or_deleted_timer_is_drift_and_an_install_restores_it_without_a_disruption()
+    public async Task A_stopped_or_deleted_timer_is_drift_and_an_install_restores_it_without_a_disruption()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         cluster.Host.EmulateBackupTimer();
@@ -44,7 +44,7 @@ public sealed class BackupTimerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task U2_A_new_host_gets_the_schedule_of_the_topology_or_else_of_the_other_hosts(bool isInTopology)
+    public async Task A_new_host_gets_the_schedule_of_the_topology_or_else_of_the_other_hosts(bool isInTopology)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         await using ClusterHosts hosts = cluster.Connections();
@@ -73,7 +73,7 @@ public sealed class BackupTimerTests
     [InlineData(null, 1)]
     [InlineData(13, 1)]
     [InlineData(11, 0)]
-    public async Task U2_A_membership_change_takes_a_backup_if_the_remaining_hosts_have_no_recent_one(int? ageInHours, int started)
+    public async Task A_membership_change_takes_a_backup_if_the_remaining_hosts_have_no_recent_one(int? ageInHours, int started)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await using ClusterHosts hosts = cluster.Connections();

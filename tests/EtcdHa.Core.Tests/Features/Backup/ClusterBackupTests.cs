@@ -27,7 +27,7 @@ public sealed class ClusterBackupTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task A_backup_has_the_data_proven_by_the_members_and_what_the_cluster_is_built_from()
+    public async Task A_backup_has_a_verified_snapshot_and_the_topology_and_manifests_and_CA_certificate()
     {
         await using TestCluster cluster = await StartAsync();
 
@@ -112,7 +112,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault65_A_member_that_breaks_off_is_told_and_the_next_one_gives_the_data_or_there_is_nothing()
+    public async Task Fault65_A_failed_download_is_retried_from_the_next_member_and_leaves_no_partial_file()
     {
         await using TestCluster cluster = await StartAsync();
         int requested = 0;
@@ -132,7 +132,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Backups_of_the_same_second_lie_side_by_side()
+    public async Task Backups_of_the_same_second_get_different_file_names()
     {
         await using TestCluster cluster = await StartAsync();
         var clock = new StoppedClock();
@@ -153,7 +153,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault69_Members_that_compacted_further_say_nothing_against_it_and_other_data_does()
+    public async Task Fault69_A_backup_stays_verified_after_a_later_compaction_but_not_after_a_hash_mismatch()
     {
         await using TestCluster cluster = await StartAsync();
         EtcdBackup later = await TakeAsync(
@@ -189,7 +189,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task D14_An_encrypted_backup_is_relied_on_only_while_it_has_its_recorded_hash()
+    public async Task An_encrypted_backup_is_relied_on_only_while_it_has_its_recorded_hash()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestCluster cluster = await StartAsync();
@@ -224,7 +224,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task An_encrypted_backup_shorter_than_its_data_is_not_whole()
+    public async Task An_encrypted_backup_shorter_than_its_snapshot_is_not_verified()
     {
         await using TestCluster cluster = await StartAsync();
         EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
@@ -259,7 +259,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task The_latest_data_of_the_cluster_comes_first_regardless_of_clocks_and_a_failure_does_not_block_other_backups()
+    public async Task Host_backups_are_copied_in_revision_order_and_a_failed_copy_does_not_block_the_others()
     {
         await using TestCluster cluster = await StartAsync();
         string own = EtcdIds.Hex(WalBytes.Ids.ClusterId);

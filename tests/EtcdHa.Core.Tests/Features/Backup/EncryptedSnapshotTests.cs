@@ -20,7 +20,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task Openssl_reads_what_is_written_and_writes_what_is_read()
+    public async Task Encrypted_snapshots_are_compatible_with_OpenSSL_in_both_directions()
     {
         MakeRecipient("ops");
         await EncryptAsync("ours.cms", "ops");
@@ -34,7 +34,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_recipient_opens_it_and_nobody_else_does()
+    public async Task Only_the_recipients_can_decrypt_a_snapshot()
     {
         MakeRecipient("one");
         MakeRecipient("two");
@@ -49,7 +49,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_changed_or_cut_after_it_was_encrypted_is_not_kept()
+    public async Task A_modified_or_truncated_encrypted_snapshot_is_refused_and_leaves_no_output_file()
     {
         MakeRecipient("ops");
         await EncryptAsync("file.cms", "ops");
@@ -64,7 +64,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_with_a_passphrase_needs_it()
+    public async Task An_encrypted_private_key_decrypts_a_snapshot_only_with_its_passphrase()
     {
         MakeRecipient("ops");
         await EncryptAsync("file.cms", "ops");

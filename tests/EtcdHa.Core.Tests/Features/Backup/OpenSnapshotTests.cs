@@ -25,7 +25,7 @@ public sealed class OpenSnapshotTests : IDisposable
     [InlineData("mkdir backup; mv a.db backup; tar czf file state backup", EtcdCompression.Gzip)]
     [InlineData("tar c a.db state | zstd > file", EtcdCompression.Zstd)]
     [InlineData("tar cf file state a.db", EtcdCompression.None)]
-    public void F12_A_compressed_snapshot_is_read_like_the_plain_one(string make, EtcdCompression compression)
+    public void A_compressed_snapshot_is_read_like_the_plain_one(string make, EtcdCompression compression)
         => Assert.Equal(
             SnapshotVerifier.Read(Plain, TestContext.Current.CancellationToken) with { Path = _files["file"], Compression = compression },
             Read(make));

@@ -19,7 +19,7 @@ public sealed class SnapshotBootTests : IDisposable
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public async Task An_etcd_serves_a_snapshot_beside_the_member_and_nothing_of_it_stays()
+    public async Task A_temporary_etcd_starts_from_a_snapshot_beside_the_member_and_leaves_no_files()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
@@ -41,7 +41,7 @@ public sealed class SnapshotBootTests : IDisposable
     }
 
     [Fact]
-    public async Task What_etcd_does_not_start_with_is_told_in_its_words_and_nothing_of_it_stays()
+    public async Task A_snapshot_that_etcd_rejects_is_reported_with_the_etcd_error_and_leaves_no_files()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
@@ -55,7 +55,7 @@ public sealed class SnapshotBootTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_with_an_alarm_is_served_whatever_etcdctl_is_told_by_the_environment()
+    public async Task A_snapshot_with_an_alarm_boots_even_if_ETCDCTL_variables_are_set_on_the_host()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, quotaBytes: 200_000, host: host);
@@ -75,7 +75,7 @@ public sealed class SnapshotBootTests : IDisposable
     }
 
     [Fact]
-    public async Task No_program_is_run_from_an_etcd_that_only_names_the_members_directory()
+    public async Task No_binary_is_run_from_an_etcd_process_that_does_not_have_the_member_database_open()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);

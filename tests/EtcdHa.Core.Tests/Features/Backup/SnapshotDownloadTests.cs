@@ -20,7 +20,7 @@ public sealed class SnapshotDownloadTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task What_a_real_member_sends_is_saved_whole_and_private_and_etcds_own_tool_takes_it()
+    public async Task A_snapshot_of_a_real_member_is_saved_complete_and_private_and_etcdctl_can_read_it()
     {
         using var ca = new TestCa();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca, size: 1);
@@ -47,7 +47,7 @@ public sealed class SnapshotDownloadTests : IDisposable
     [InlineData(100)]
     [InlineData(512)]
     [InlineData(512 + 32)]
-    public async Task What_does_not_have_its_checksum_is_not_kept(int length)
+    public async Task A_download_without_a_valid_checksum_is_not_kept(int length)
     {
         var health = new FakeHealth { Snapshot = file => file.WriteAsync(new byte[length]).AsTask() };
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => SaveAsync(health));
@@ -56,7 +56,7 @@ public sealed class SnapshotDownloadTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_there_stays()
+    public async Task An_existing_file_is_not_overwritten()
     {
         await File.WriteAllTextAsync(Target, "older");
         EtcdStagingException error = await Assert.ThrowsAsync<EtcdStagingException>(() => SaveAsync(new FakeHealth()));

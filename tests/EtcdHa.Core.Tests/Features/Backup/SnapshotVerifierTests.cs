@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Features.Backup;
 public sealed class SnapshotVerifierTests
 {
     [Fact]
-    public async Task No_host_is_asked_to_start_etcd_with_a_snapshot_that_only_etcds_root_could_ask_for()
+    public async Task A_snapshot_with_authentication_enabled_is_refused_for_booting_before_any_host_is_contacted()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         EtcdSnapshot snapshot = SnapshotVerifier.Read(Golden.PathOf("snapshots/3.5.30/snapshot.db"), token) with { IsAuthEnabled = true };

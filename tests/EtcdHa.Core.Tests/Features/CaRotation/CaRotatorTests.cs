@@ -15,7 +15,7 @@ public sealed class CaRotatorTests
     [InlineData(null, EtcdCaRotationPhase.TrustBoth, "snapshot record-rotation create-ca trust-both-cas")]
     [InlineData(EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, "record-rotation check-trust switch-signer reissue-certificates")]
     [InlineData(EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.All, "record-rotation check-certificates remove-outgoing-ca compare-data delete-outgoing-key")]
-    public void A_run_lists_the_phases_from_the_pass_that_was_begun_last(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, string expected)
+    public void A_run_lists_the_phases_from_the_last_started_pass_onward(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, string expected)
         => Assert.Equal(expected, string.Join(' ', Phases(new() { Begun = begun }, new() { Phase = requested }).Select(phase => phase.Id)));
 
     // A host's ca.key is the new key by then, and a copy of it would replace the only copy of the old key.

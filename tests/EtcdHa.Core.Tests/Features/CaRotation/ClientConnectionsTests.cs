@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Features.CaRotation;
 public sealed class ClientConnectionsTests
 {
     [Fact]
-    public void Fault38_Who_is_neither_a_member_nor_named_is_told_by_address_with_those_it_is_connected_to()
+    public void Fault38_An_unknown_client_is_reported_by_address_with_the_members_that_it_is_connected_to()
     {
         IPAddress api = IPAddress.Parse("10.0.0.10");
         IPAddress stranger = IPAddress.Parse("10.0.0.50");
@@ -30,7 +30,7 @@ public sealed class ClientConnectionsTests
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
-    public async Task Connections_to_a_port_are_seen_with_where_they_come_from_and_a_listener_is_none(string address)
+    public async Task Connections_to_a_port_are_listed_by_address_and_a_listening_socket_is_ignored(string address)
     {
         await using TestHost host = await TestHost.CreateAsync();
         using var listener = new TcpListener(IPAddress.Parse(address), 0);

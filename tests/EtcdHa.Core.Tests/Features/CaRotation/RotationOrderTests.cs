@@ -11,7 +11,7 @@ public sealed class RotationOrderTests
     [InlineData(Reissue, false, Reissue, RemoveOldCa)]
     [InlineData(RemoveOldCa, false, RemoveOldCa)]
     [InlineData(Reissue, true, Reissue, RemoveOldCa)]
-    public void It_goes_on_with_the_pass_that_was_begun_last(EtcdCaRotationPhase? begun, bool isBack, params EtcdCaRotationPhase[] passes)
+    public void A_rotation_resumes_with_the_last_started_pass(EtcdCaRotationPhase? begun, bool isBack, params EtcdCaRotationPhase[] passes)
         => Assert.Equal(passes, RotationOrder.Of(begun, All, isBack));
 
     [Theory]
@@ -24,7 +24,7 @@ public sealed class RotationOrderTests
     [InlineData(Reissue, TrustBoth, false)]
     [InlineData(Reissue, RemoveOldCa, true)]
     [InlineData(RemoveOldCa, Reissue, false)]
-    public void A_single_pass_is_taken_when_it_is_its_turn(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isItsTurn)
+    public void A_single_pass_is_allowed_only_if_it_is_the_current_or_the_next_pass(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isItsTurn)
     {
         if (isItsTurn)
         {
@@ -37,6 +37,6 @@ public sealed class RotationOrderTests
     }
 
     [Fact]
-    public void What_was_not_begun_is_not_taken_back()
+    public void A_rollback_is_refused_if_no_rotation_has_started()
         => Assert.Equal("CaRotationOutOfOrder", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(null, All, isRollback: true)).ErrorId);
 }

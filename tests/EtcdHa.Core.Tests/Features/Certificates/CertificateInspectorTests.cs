@@ -25,7 +25,7 @@ public sealed class CertificateInspectorTests : IDisposable
 
     // etcd reads other files than those at the kubeadm guide's paths. This imitates an etcd that was started before a renewal.
     [Fact]
-    public async Task Fault33_A_renewed_file_beside_a_process_that_serves_another_is_told_with_both_serial_numbers()
+    public async Task Fault33_A_file_that_differs_from_the_served_certificate_is_reported_with_both_serial_numbers()
     {
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1);
         await using TestHost host = await HostAsync(etcd.Addresses[0]);
@@ -43,7 +43,7 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault34_An_expired_peer_certificate_is_seen_while_the_cluster_is_healthy()
+    public async Task Fault34_An_expired_peer_certificate_is_detected_while_the_cluster_is_healthy()
     {
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca);
         (string certificate, string key) = _ca.Issue("infra0", [etcd.Addresses[0], "127.0.0.1"], DateTimeOffset.UtcNow.AddHours(-12));
@@ -62,7 +62,7 @@ public sealed class CertificateInspectorTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_files_are_those_that_etcd_runs_with_and_no_key_leaves_the_host(bool directFirst)
+    public async Task The_files_that_etcd_runs_with_are_inspected_and_no_private_key_leaves_the_host(bool directFirst)
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
@@ -90,7 +90,7 @@ public sealed class CertificateInspectorTests : IDisposable
     [InlineData("etcd/peer.key", "cp {server}", EtcdCertificateState.KeyMismatch)]
     [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.InsecurePermissions)]
     [InlineData("etcd/peer.crt", "chmod 666", EtcdCertificateState.InsecurePermissions)]
-    public async Task A_file_problem_is_one_typed_finding_and_a_dead_member_is_a_row(
+    public async Task A_file_problem_is_one_typed_finding_and_a_member_that_is_down_is_NotServed(
         string name, string fault, EtcdCertificateState state)
     {
         await using TestHost host = await HostAsync("127.0.0.1");
@@ -109,7 +109,7 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_peer_certificate_without_the_address_its_host_comes_from_is_told()
+    public async Task A_peer_certificate_without_the_source_address_of_its_host_is_reported()
     {
         await using TestHost host = await HostAsync("127.0.0.1");
         host.Install("ip", "echo '10.0.0.7 via 10.9.0.1 dev eth1 src 10.9.0.6 uid 0 '");
@@ -123,7 +123,7 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Fact]
-    public async Task An_API_servers_files_are_those_of_its_manifest()
+    public async Task The_certificate_paths_of_an_API_server_come_from_its_manifest()
     {
         await using TestHost host = await HostAsync("127.0.0.1");
         (string certificate, string key) = _ca.Issue("apiserver", notAfter: DateTimeOffset.UtcNow.AddDays(3.5));
@@ -151,7 +151,7 @@ public sealed class CertificateInspectorTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public async Task A_listener_that_wants_a_client_certificate_shows_its_own_first(string version)
+    public async Task The_served_certificate_is_read_even_if_the_listener_requires_a_client_certificate(string version)
     {
         (string certificate, string key) = _ca.Issue("infra0");
         string folder = Directory.CreateTempSubdirectory("etcdha-test-").FullName;

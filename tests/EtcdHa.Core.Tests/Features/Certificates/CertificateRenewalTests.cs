@@ -37,7 +37,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault12_With_everything_expired_all_is_renewed_and_the_members_find_each_other_again()
+    public async Task Fault12_Expired_certificates_are_all_renewed_and_the_cluster_is_healthy_afterwards()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         EtcdTopology valid = cluster.Topology;
@@ -58,7 +58,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault34_A_member_whose_peer_certificate_has_ended_is_restarted_only_once_it_is_renewed()
+    public async Task Fault34_A_restart_is_refused_until_the_expired_peer_certificate_is_renewed()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdTopology valid = cluster.Topology;
@@ -80,7 +80,7 @@ public sealed class CertificateRenewalTests
 
     // The host has the new key and the old certificate, as after a power cut between the two writes.
     [Fact]
-    public async Task Fault35_A_key_without_its_certificate_and_a_folder_half_written_are_made_right_by_the_next_run()
+    public async Task Fault35_A_renewal_fixes_a_mismatched_key_on_the_host_despite_an_incomplete_staging_folder()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdMember member = cluster.Topology.Members[0];
@@ -99,7 +99,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault36_A_peer_certificate_without_the_address_its_host_comes_from_is_not_made()
+    public async Task Fault36_A_renewal_is_refused_if_the_peer_certificate_would_lack_the_source_address_of_its_host()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         cluster[1].Install("ip", "echo 'x dev eth1 src 10.9.0.6 uid 0 '");
@@ -129,7 +129,7 @@ public sealed class CertificateRenewalTests
 
     // A member's open peer streams keep working, so the rejection would show only at its next restart.
     [Fact]
-    public async Task A_peer_certificate_that_the_others_would_refuse_does_not_come_to_its_host()
+    public async Task A_peer_certificate_that_the_other_members_would_reject_is_not_copied_to_its_host()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(peerHost: "peer.example.com");
         string[] before = [.. Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer"))];
@@ -173,7 +173,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault13_With_an_expired_CA_no_host_is_asked()
+    public async Task Fault13_With_an_expired_CA_the_renewal_is_refused_before_any_host_is_queried()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         Directory.Delete(cluster.StagingPath, recursive: true);
@@ -188,7 +188,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault13_Members_whose_CA_has_ended_get_another_one_and_restart_together()
+    public async Task Fault13_A_rotation_replaces_an_expired_CA_and_all_members_become_healthy()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         await cluster.EndAuthorityAsync();
@@ -203,7 +203,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault40_Without_the_CAs_key_requests_are_made_and_what_was_signed_is_brought_by_the_next_run()
+    public async Task Fault40_Without_the_CA_key_CSRs_are_created_and_the_next_run_copies_the_signed_certificates()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdMember member = cluster.Topology.Members[0];

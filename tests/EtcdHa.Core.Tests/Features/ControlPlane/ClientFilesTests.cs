@@ -20,7 +20,7 @@ public sealed class ClientFilesTests
     private static readonly StagedClient Client = MakeClient(Authority);
 
     [Fact]
-    public async Task Exactly_three_files_come_with_their_modes_and_a_second_copy_touches_nothing()
+    public async Task Exactly_three_files_are_copied_with_their_modes_and_a_second_copy_changes_nothing()
     {
         await using TestHost host = await TestHost.CreateAsync();
 
@@ -43,7 +43,7 @@ public sealed class ClientFilesTests
     }
 
     [Fact]
-    public async Task Directories_of_a_control_plane_keep_their_modes_and_its_own_files_their_bytes()
+    public async Task A_copy_keeps_the_existing_directory_modes_and_other_files_of_a_control_plane_host()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Pki + "/ca.crt", "the cluster's CA");
@@ -57,7 +57,7 @@ public sealed class ClientFilesTests
     }
 
     [Fact]
-    public async Task A_control_plane_with_an_etcd_of_its_own_is_refused_before_a_file_is_written()
+    public async Task A_control_plane_host_with_another_etcd_CA_is_refused_before_a_file_is_written()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Pki + "/etcd/ca.crt", Make.Authority().Pem);
@@ -91,7 +91,7 @@ public sealed class ClientFilesTests
     [InlineData("/etc/../pki")]
     [InlineData("/etc/kubernetes//pki")]
     [InlineData("/")]
-    public void A_directory_that_is_not_one_from_the_root_is_refused(string directory)
+    public void A_certificates_directory_that_is_relative_or_not_normalized_or_the_root_is_refused(string directory)
     {
         EtcdHostException error = Assert.Throws<EtcdHostException>(() => ClientSteps.CertificatesDirectory(directory));
 

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Tests.Features.ControlPlane;
 public sealed class ControlPlaneInspectorTests
 {
     [Fact]
-    public async Task Endpoints_are_compared_by_what_their_names_mean_on_the_host()
+    public async Task Endpoints_are_compared_after_their_names_are_resolved_on_the_host()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("getent", """[ "$1 $2" = 'ahosts etcd-b' ] && echo '10.0.0.7 STREAM etcd-b' || exec /usr/bin/getent $*""");
@@ -27,7 +27,7 @@ public sealed class ControlPlaneInspectorTests
     }
 
     [Fact]
-    public async Task Without_a_kubectl_kubeadms_configuration_is_not_known_and_without_an_API_server_the_host_is_refused()
+    public async Task A_host_without_an_API_server_is_refused_and_without_kubectl_the_kubeadm_config_is_unknown()
     {
         await using TestHost host = await TestHost.CreateAsync();
 

@@ -22,7 +22,7 @@ public sealed class ClusterImporterTests
     private const string ApiServer = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
     [Fact]
-    public async Task A_cluster_comes_back_from_one_of_its_hosts_as_it_was_built_without_a_key_and_nothing_is_left_to_do()
+    public async Task An_import_from_one_host_reproduces_the_topology_without_keys_and_the_next_plan_is_empty()
     {
         await using TestCluster cluster = await BuiltAsync(2);
         EtcdTopology built = cluster.Topology;
@@ -60,7 +60,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task The_CAs_key_comes_when_it_is_asked_for_from_the_host_that_has_it()
+    public async Task The_CA_key_is_imported_only_on_request_and_from_the_host_that_has_it()
     {
         await using TestCluster cluster = await BuiltAsync(2);
         string key = cluster.Host.Read("/etc/kubernetes/pki/etcd/ca.key");
@@ -87,7 +87,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task F19_Stacked_etcd_and_a_service_are_imported_read_only()
+    public async Task Stacked_etcd_and_a_systemd_service_are_imported_as_read_only()
     {
         await using TestCluster cluster = await BuiltAsync(1);
         async Task<EtcdManager?> ManagerAsync() => (await ImportAsync(cluster))?.Topology.ManagedBy;
@@ -214,7 +214,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task A_host_on_which_the_member_is_not_is_told_and_there_is_no_topology()
+    public async Task A_host_whose_etcd_has_another_member_name_is_reported_and_no_topology_is_returned()
     {
         await using TestCluster cluster = await BuiltAsync(2);
         cluster.StartEtcd("infra0", "--name=other");
@@ -226,7 +226,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task F01_The_imported_data_directory_is_the_host_path_of_the_volume()
+    public async Task The_imported_data_directory_is_the_host_path_of_the_volume()
     {
         await using TestCluster cluster = await BuiltAsync(1);
         string old = cluster.Topology.DataDirectory, restored = old + ".restored";
@@ -240,7 +240,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task F02_Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
+    public async Task Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
     {
         const string Flag = "    - --force-new-cluster\n";
         await using TestCluster cluster = await BuiltAsync(1);

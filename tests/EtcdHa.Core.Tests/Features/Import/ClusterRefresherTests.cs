@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Tests.Features.Import;
 public sealed class ClusterRefresherTests
 {
     [Fact]
-    public async Task D7_K8_A_refresh_takes_over_a_rename_a_SAN_and_a_schedule_and_the_CA_key_stays_with_its_host()
+    public async Task A_refresh_adopts_a_renamed_member_and_a_SAN_and_a_schedule_and_keeps_the_CA_key_host()
     {
         await using TestCluster cluster = await BuiltAsync();
         EtcdTopology current = cluster.Topology;
@@ -35,7 +35,7 @@ public sealed class ClusterRefresherTests
     }
 
     [Fact]
-    public async Task D7_A_refresh_takes_over_the_IDs_of_a_restore_and_the_removal_of_the_CA_key()
+    public async Task A_refresh_adopts_the_IDs_of_a_restore_and_the_removal_of_the_CA_key()
     {
         await using TestCluster cluster = await BuiltAsync();
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);

@@ -10,7 +10,7 @@ public sealed class ImportedStagingTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     [Fact]
-    public void A_folder_is_free_while_it_is_empty_or_holds_what_was_imported_before()
+    public void An_import_accepts_a_staging_folder_only_if_it_is_empty_or_holds_an_earlier_import()
     {
         string staging = _folder["staging"];
         ImportedStaging.RequireEmptyOrImported(staging);

@@ -18,7 +18,7 @@ public sealed class RefreshedStagingTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task D7_A_renewed_certificate_replaces_the_staged_one_and_only_its_members_keys_are_deleted()
+    public async Task A_renewed_certificate_replaces_the_staged_one_and_only_the_keys_of_its_member_are_deleted()
     {
         StagingFolder own = await StageAsync("own");
         (EtcdMember renewed, EtcdMember unchanged) = (Topology.Members[0], Topology.Members[1]);
@@ -37,7 +37,7 @@ public sealed class RefreshedStagingTests : IDisposable
     }
 
     [Fact]
-    public async Task D7_The_folder_of_a_renamed_member_is_removed()
+    public async Task The_folder_of_a_renamed_member_is_removed()
     {
         StagingFolder own = await StageAsync("own");
         EtcdTopology renamed = Topology with { Members = [.. Topology.Members.Take(2), Topology.Members[2] with { Name = "third" }] };
@@ -52,7 +52,7 @@ public sealed class RefreshedStagingTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task D7_After_a_CA_rotation_the_old_CA_key_is_retired_and_never_deleted(bool includesCaKey)
+    public async Task After_a_CA_rotation_the_old_CA_key_is_retired_and_never_deleted(bool includesCaKey)
     {
         StagingFolder own = await StageAsync("own"), colleague = await StageAsync("colleague");
         string oldKey = File.ReadAllText(own.CaKeyPath);

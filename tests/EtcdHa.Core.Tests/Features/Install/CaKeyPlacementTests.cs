@@ -25,7 +25,7 @@ public sealed class CaKeyPlacementTests
     }
 
     [Fact]
-    public async Task D5_A_wiped_first_host_gets_no_key_unless_the_topology_names_it()
+    public async Task A_wiped_first_host_gets_no_key_unless_the_topology_names_it()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         cluster.Topology = cluster.Topology with { CaKeyHost = "none" };

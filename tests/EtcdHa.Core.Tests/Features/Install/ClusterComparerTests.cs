@@ -15,7 +15,7 @@ public sealed class ClusterComparerTests
     private const string NotRunning = "Process etcd: not running";
 
     [Fact]
-    public async Task A_host_as_the_topology_wants_it_differs_in_nothing_but_that_no_etcd_runs_and_comparing_writes_nothing()
+    public async Task A_correctly_installed_host_differs_only_in_its_missing_etcd_process_and_is_not_changed()
     {
         await using TestCluster cluster = await BuiltAsync();
         string before = cluster.Host.Snapshot();
@@ -25,7 +25,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task Owners_modes_and_files_that_lack_are_told_with_both_values()
+    public async Task Wrong_owners_and_modes_and_missing_files_are_reported_with_actual_and_expected_values()
     {
         await using TestCluster cluster = await BuiltAsync();
         TestHost.Run("chmod", "644", cluster.Host["/etc/kubernetes/pki/etcd/server.key"]);
@@ -82,7 +82,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task A_certificate_is_judged_by_what_it_says_also_without_a_staging_folder()
+    public async Task A_missing_SAN_is_detected_even_without_a_staging_folder()
     {
         await using TestCluster cluster = await BuiltAsync();
         Directory.Delete(cluster.StagingPath, recursive: true);
@@ -107,7 +107,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task Foreign_files_are_warnings_but_a_CA_key_where_it_must_not_be_is_an_error()
+    public async Task Unexpected_files_are_warnings_but_a_CA_key_on_the_wrong_host_is_an_error()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Write("/etc/kubernetes/manifests/etcd.yaml.bak", "x\n");
@@ -137,7 +137,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task A_host_without_a_kubelet_is_a_row()
+    public async Task A_host_without_a_kubelet_is_reported_as_a_difference()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Unit(load: "not-found", active: "inactive", sub: "dead", file: "");
@@ -146,7 +146,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task What_the_members_tell_is_a_row_of_the_member()
+    public async Task An_unhealthy_member_is_reported_as_a_membership_difference()
     {
         await using TestCluster cluster = await BuiltAsync();
         await using var hosts = cluster.Connections();
@@ -187,7 +187,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task D8_The_old_image_of_a_member_is_no_drift_while_an_upgrade_is_unfinished()
+    public async Task The_old_image_of_a_member_is_no_drift_while_an_upgrade_is_unfinished()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Topology = cluster.Topology with { ImageTag = "3.7.0-0" };

@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 public sealed class ClusterPlannerTests
 {
     [Fact]
-    public async Task A_fresh_host_needs_everything_and_planning_writes_nothing_anywhere_in_one_round_trip()
+    public async Task Planning_for_a_fresh_host_lists_all_steps_in_one_round_trip_and_writes_nothing()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         string before = cluster.Host.Snapshot();
@@ -45,7 +45,7 @@ public sealed class ClusterPlannerTests
     }
 
     [Fact]
-    public async Task The_single_steps_leave_nothing_to_plan()
+    public async Task After_the_steps_of_the_kubeadm_guide_the_plan_is_empty()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
 
@@ -96,7 +96,7 @@ public sealed class ClusterPlannerTests
     }
 
     [Fact]
-    public async Task Certificates_that_are_wrong_in_the_staging_folder_are_refused_before_a_host_is_connected_to()
+    public async Task Invalid_staged_certificates_are_refused_before_any_host_is_contacted()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
@@ -111,7 +111,7 @@ public sealed class ClusterPlannerTests
     }
 
     [Fact]
-    public async Task A_host_with_another_authority_has_no_plan()
+    public async Task Planning_fails_for_a_host_with_another_CA()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
@@ -124,7 +124,7 @@ public sealed class ClusterPlannerTests
 
     // The staging folder is the wrong one, or was lost. Certificates from a new CA would break the running cluster.
     [Fact]
-    public async Task Fault14_A_host_with_an_authority_has_no_plan_from_a_staging_folder_without_one()
+    public async Task Fault14_Planning_fails_if_a_host_has_a_CA_and_the_staging_folder_has_none()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);

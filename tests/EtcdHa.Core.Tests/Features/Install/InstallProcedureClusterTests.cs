@@ -44,7 +44,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A10_An_old_etcd_that_the_kubelet_never_restarts_stops_the_run_however_healthy_it_is()
+    public async Task The_run_fails_if_the_kubelet_never_restarts_etcd_even_though_the_old_process_is_healthy()
     {
         await using TestCluster cluster = await RunningAsync(hasKubelets: false);
         string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
@@ -58,7 +58,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_member_that_does_not_serve_goes_first_and_no_other_is_touched_until_it_does()
+    public async Task An_unhealthy_member_is_restarted_first_and_no_other_is_changed_until_it_is_healthy()
     {
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
@@ -72,7 +72,7 @@ public sealed class InstallProcedureClusterTests
 
     // For example, after a quota of a few bytes was set: all endpoints respond, but every write fails.
     [Fact]
-    public async Task A_new_alarm_brings_the_old_manifest_back_and_no_other_member_is_touched()
+    public async Task A_new_alarm_rolls_back_the_manifest_and_no_other_member_is_changed()
     {
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
@@ -88,7 +88,7 @@ public sealed class InstallProcedureClusterTests
     [Theory]
     [InlineData("infra2", null)]   // Another member's host dies: the one that was changed holds the quorum.
     [InlineData(null, "3.99.0")]   // The old etcd would not start any more.
-    public async Task A_member_that_serves_with_its_new_manifest_keeps_it_where_the_old_one_would_do_harm(string? dies, string? version)
+    public async Task A_healthy_member_keeps_its_new_manifest_if_a_rollback_would_be_unsafe(string? dies, string? version)
     {
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
@@ -105,7 +105,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_plan_that_would_lose_the_quorum_now_and_did_not_when_it_was_made_is_refused()
+    public async Task A_plan_is_refused_if_a_member_fails_during_the_prompt_and_the_quorum_would_be_lost()
     {
         await using TestCluster cluster = await RunningAsync();
         cluster.Chosen = [cluster.Topology.Members[0]];
@@ -121,7 +121,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_single_member_cannot_keep_a_quorum_and_is_restarted_where_the_plan_says_so()
+    public async Task The_plan_for_a_single_member_warns_of_quorum_loss_and_runs_if_the_loss_is_allowed()
     {
         await using TestCluster cluster = await RunningAsync(1);
         EtcdPlan plan = await ChangedAsync(cluster);
@@ -153,7 +153,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_single_step_restarts_running_members_one_at_a_time_and_has_a_result_for_each()
+    public async Task A_guide_cmdlet_restarts_running_members_one_at_a_time_and_has_a_result_for_each()
     {
         await using TestCluster cluster = await RunningAsync();
         await ChangedAsync(cluster);
@@ -167,7 +167,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_single_step_replaces_the_CA_of_a_running_member_through_the_quorum_guard()
+    public async Task A_guide_cmdlet_replaces_the_CA_of_a_running_member_through_the_quorum_guard()
     {
         await using TestCluster cluster = await RunningAsync();
         const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
@@ -183,7 +183,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_single_step_names_the_running_members_that_it_skips_after_another_host_has_failed()
+    public async Task A_guide_cmdlet_names_the_running_members_that_it_skips_after_another_host_has_failed()
     {
         await using TestCluster cluster = await RunningAsync(hasKubelets: false);
         cluster.StopEtcd("infra0");
@@ -198,7 +198,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_single_step_that_changes_nothing_is_routine_and_has_a_result_for_each_member()
+    public async Task A_guide_cmdlet_that_changes_nothing_is_routine_and_has_a_result_for_each_member()
     {
         await using TestCluster cluster = await RunningAsync();
 
@@ -220,7 +220,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
-    public async Task A_new_cluster_with_an_unhealthy_member_is_not_called_installed()
+    public async Task A_new_cluster_with_an_unhealthy_member_is_not_reported_as_installed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
         EtcdPlan plan = await cluster.PlanAsync();

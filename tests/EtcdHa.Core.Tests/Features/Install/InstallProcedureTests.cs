@@ -102,7 +102,7 @@ public sealed class InstallProcedureTests
     }
 
     [Fact]
-    public async Task A_staging_folder_that_changed_since_is_drift()
+    public async Task A_staging_folder_that_changes_during_the_prompt_is_drift()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
@@ -121,7 +121,7 @@ public sealed class InstallProcedureTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_run_that_ends_at_each_step_in_turn_is_finished_by_running_the_same_plan_again(bool after)
+    public async Task A_run_that_is_interrupted_at_a_step_is_finished_by_running_the_same_plan_again(bool after)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
@@ -156,7 +156,7 @@ public sealed class InstallProcedureTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task A_run_can_end_at_every_step(bool after) => A_run_that_ends_at_each_step_in_turn_is_finished_by_running_the_same_plan_again(after);
+    public Task A_run_can_be_interrupted_and_finished_at_every_step(bool after) => A_run_that_is_interrupted_at_a_step_is_finished_by_running_the_same_plan_again(after);
 
     [Fact]
     public async Task Fault02_A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
@@ -195,7 +195,7 @@ public sealed class InstallProcedureTests
     }
 
     [Fact]
-    public async Task A_run_that_is_stopped_says_so_to_the_journal()
+    public async Task A_canceled_run_is_journaled_as_Stopped_and_can_be_repeated()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
@@ -215,7 +215,7 @@ public sealed class InstallProcedureTests
     }
 
     [Fact]
-    public async Task A_host_that_another_run_has_locked_leaves_everything_as_it_is()
+    public async Task A_run_changes_nothing_if_another_run_has_locked_a_host()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();

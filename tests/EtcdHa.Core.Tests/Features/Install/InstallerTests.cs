@@ -35,7 +35,7 @@ public sealed class InstallerTests
     [InlineData(7, "10.0.0.6", null)]
     [InlineData(7, "10.0.0.7", "DataDirectoryStale")]
     [InlineData(8, "10.0.0.6", "DataDirectoryStale")]
-    public async Task D6_A_repaired_member_is_installed_on_data_that_lists_it_at_its_peer_URL(int listedId, string address, string? expected)
+    public async Task A_repaired_member_is_installed_on_data_that_lists_it_at_its_peer_URL(int listedId, string address, string? expected)
     {
         await using TestCluster cluster = await CreateAsync(1);
         cluster.Topology = cluster.Topology with { ClusterId = "c" };
@@ -49,7 +49,7 @@ public sealed class InstallerTests
     }
 
     [Fact]
-    public async Task D2_Members_that_are_installed_on_different_data_are_an_error()
+    public async Task Members_that_are_installed_on_different_data_are_an_error()
     {
         await using TestCluster cluster = await CreateAsync(2);
         cluster.Host.WriteWal(cluster.Topology, cluster.Member);

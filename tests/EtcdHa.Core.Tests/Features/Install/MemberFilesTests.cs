@@ -79,7 +79,7 @@ public sealed class MemberFilesTests
     [InlineData("etcd/ca.key", "key of etcd/peer")]
     [InlineData("etcd/server.key", "key of etcd/peer")]
     [InlineData("etcd/server.key", "junk")]
-    public async Task A_single_fault_is_one_plain_finding(string name, string fault)
+    public async Task A_single_file_fault_is_reported_in_the_row_of_that_file(string name, string fault)
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
@@ -105,7 +105,7 @@ public sealed class MemberFilesTests
     }
 
     [Fact]
-    public async Task A_staged_key_beside_an_older_certificate_of_the_same_member_is_found()
+    public async Task A_key_that_does_not_match_another_valid_certificate_of_the_same_member_is_reported()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
@@ -201,7 +201,7 @@ public sealed class MemberFilesTests
     }
 
     [Fact]
-    public async Task A_file_name_forges_no_row_and_reaches_no_terminal()
+    public async Task A_file_name_cannot_forge_a_row_or_inject_terminal_escape_sequences()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);

@@ -17,7 +17,7 @@ public sealed class StaticPodInstallerTests
     private readonly List<string> _warnings = [];
 
     [Fact]
-    public async Task The_manifest_is_placed_and_the_data_directory_made_and_a_second_run_touches_nothing()
+    public async Task The_manifest_and_data_directory_are_created_and_a_second_run_changes_nothing()
     {
         await using TestHost host = await TestHost.CreateAsync();
 
@@ -63,7 +63,7 @@ public sealed class StaticPodInstallerTests
     }
 
     [Fact]
-    public async Task Other_files_in_the_manifest_folder_are_a_warning_also_links()
+    public async Task Other_files_and_links_in_the_manifest_folder_cause_a_warning()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/manifests/etcd.yaml.bak", "");

@@ -18,7 +18,7 @@ public sealed class EtcdMaintenanceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Fault29_A_full_database_is_emptied_of_its_history_and_takes_writes_again()
+    public async Task Fault29_A_full_database_is_compacted_and_defragmented_and_accepts_writes_again()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
@@ -72,7 +72,7 @@ public sealed class EtcdMaintenanceTests
     }
 
     [Fact]
-    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_what_fills_it_is_told()
+    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_its_largest_key_prefixes_are_reported()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
@@ -100,7 +100,7 @@ public sealed class EtcdMaintenanceTests
     }
 
     [Fact]
-    public async Task Fault79_A_member_with_other_data_is_named_and_the_alarm_stays_until_it_is_gone()
+    public async Task Fault79_A_corrupt_member_is_named_and_the_alarm_stays_and_only_that_member_may_be_removed()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: "--experimental-corrupt-check-time=1s");
         EtcdTopology topology = cluster.Topology;

@@ -40,7 +40,7 @@ public sealed class ClusterMembershipTests
     }
     // Each move is valid by itself, but if all addresses change at once, no member finds its peers.
     [Fact]
-    public async Task Fault57_While_another_run_moves_a_member_none_is_moved()
+    public async Task Fault57_A_membership_change_is_refused_while_another_run_holds_the_host_locks()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
@@ -74,7 +74,7 @@ public sealed class ClusterMembershipTests
     }
 
     [Fact]
-    public async Task F02_No_member_joins_while_another_member_has_force_new_cluster()
+    public async Task No_member_joins_while_another_member_has_force_new_cluster()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(2);
         await using ClusterHosts hosts = cluster.Connections();

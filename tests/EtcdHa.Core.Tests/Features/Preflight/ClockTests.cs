@@ -1,5 +1,5 @@
 using EtcdHa.Core.Features.Preflight;
-using static EtcdHa.Core.Tests.Features.Preflight.Told;
+using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
@@ -8,7 +8,7 @@ public sealed class ClockTests
     private static readonly DateTimeOffset Asked = DateTimeOffset.FromUnixTimeSeconds(1_764_150_000);
 
     [Fact]
-    public void Fault08_The_time_the_answer_took_is_taken_out()
+    public void Fault08_The_clock_offset_is_corrected_for_the_round_trip_time()
     {
         // The host is 10 s ahead; 0.25 s there, 3 s at work, 0.25 s back.
         ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(3.5), ["1764150010.250000000", "1764150013.250000000"]);
@@ -16,7 +16,7 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public void Fault08_A_slow_way_in_one_direction_is_within_the_uncertainty()
+    public void Fault08_Asymmetric_latency_stays_within_the_uncertainty_of_the_offset()
     {
         ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(4), ["1764150003.000000000", "1764150004.000000000"]);
         Assert.Equal(new(TimeSpan.FromSeconds(1.5), TimeSpan.FromSeconds(1.5)), sample);
@@ -27,7 +27,7 @@ public sealed class ClockTests
     [InlineData("1764150000.%N")]
     [InlineData("1764150000.")]
     [InlineData("1764150000")]
-    public void A_date_without_a_fraction_is_half_a_second_less_certain(string time)
+    public void A_time_without_a_fraction_adds_half_a_second_of_uncertainty(string time)
     {
         ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(1), [time, time]);
         Assert.Equal(new(TimeSpan.Zero, TimeSpan.FromSeconds(1)), sample);
@@ -38,10 +38,10 @@ public sealed class ClockTests
     [InlineData("", "")]
     [InlineData("now", "now")]
     [InlineData("99999999999999999", "1")]
-    public void No_time_is_no_sample(params string[] times) => Assert.Null(ClockSample.Of(Asked, Asked, times));
+    public void Missing_or_invalid_times_give_no_sample(params string[] times) => Assert.Null(ClockSample.Of(Asked, Asked, times));
 
     [Fact]
-    public void Fault08_One_host_ten_minutes_ahead_fails_alone()
+    public void Fault08_Only_the_host_whose_clock_is_ten_minutes_ahead_fails()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(0.1), At(600), At(-0.1)]);
         ApproveFindings(Lines(results[0]), EtcdCheckSeverity.Passed);
@@ -58,11 +58,11 @@ public sealed class ClockTests
     [InlineData(30.04, EtcdCheckSeverity.Warning)]
     [InlineData(30.06, EtcdCheckSeverity.Error)]
     [InlineData(-30.06, EtcdCheckSeverity.Error)]
-    public void Fault08_More_than_a_second_warns_and_more_than_thirty_fail(double skew, EtcdCheckSeverity expected)
+    public void Fault08_A_skew_above_one_second_is_a_warning_and_above_thirty_seconds_an_error(double skew, EtcdCheckSeverity expected)
         => Assert.Equal(expected, ClockCheck.Evaluate([At(0), At(skew), At(0)])[1][0].Severity);
 
     [Fact]
-    public void Fault08_A_workstation_that_is_wrong_is_told_by_every_host_and_is_no_error()
+    public void Fault08_A_wrong_workstation_clock_is_a_warning_on_every_host_and_not_an_error()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(-300), At(-300.2), null]);
         Assert.All(results.Take(2), r => Assert.Equal(("workstation", EtcdCheckSeverity.Warning), (r[1].Target, r[1].Severity)));

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Tests.Host.DataDirectory;
-using static EtcdHa.Core.Tests.Features.Preflight.Told;
+using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
@@ -13,18 +13,18 @@ public sealed class DataDirectoryCheckTests
     [InlineData("data|absent", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
     [InlineData("data|empty", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
     [InlineData("data|member", EtcdCheckSeverity.Error, EtcdDataOwner.Unknown)]
-    public void Fault09_No_member_is_fine_and_an_unreadable_one_is_not(string lines, EtcdCheckSeverity severity, EtcdDataOwner owner)
+    public void Fault09_An_absent_or_empty_data_directory_passes_and_unreadable_data_is_an_error(string lines, EtcdCheckSeverity severity, EtcdDataOwner owner)
         => Assert.Equal((severity, owner), Judge(lines));
 
     [Fact]
-    public void Fault09_The_members_own_data_passes_where_it_is_built_and_is_told_where_it_is_not()
+    public void Fault09_The_data_of_the_same_member_passes_with_a_manifest_and_is_informational_without_one()
     {
         Assert.Equal((EtcdCheckSeverity.Passed, EtcdDataOwner.ThisMember), Judge(Member, isBuilt: true));
         Assert.Equal((EtcdCheckSeverity.Information, EtcdDataOwner.ThisMember), Judge(Member));
     }
 
     [Fact]
-    public void Fault09_Other_data_is_never_passed()
+    public void Fault09_Data_of_another_member_or_cluster_never_passes()
     {
         Assert.Equal((EtcdCheckSeverity.Error, EtcdDataOwner.AnotherCluster), Judge(Member, t => t with { InitialClusterToken = "next" }, isBuilt: true));
         Assert.Equal((EtcdCheckSeverity.Error, EtcdDataOwner.Unknown), Judge(Member, t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
@@ -32,13 +32,13 @@ public sealed class DataDirectoryCheckTests
     }
 
     [Fact]
-    public void Fault09_A_member_in_its_very_first_start_is_no_error() => Assert.Equal((EtcdCheckSeverity.Warning, EtcdDataOwner.Unknown), Judge("data|member", isBuilt: true));
+    public void Fault09_Unreadable_data_of_a_member_in_its_first_start_is_only_a_warning() => Assert.Equal((EtcdCheckSeverity.Warning, EtcdDataOwner.Unknown), Judge("data|member", isBuilt: true));
 
     [Theory]
     [InlineData(false, EtcdStaleData.MoveAside, EtcdCheckSeverity.Information)]
     [InlineData(false, EtcdStaleData.Adopt, EtcdCheckSeverity.Error)]
     [InlineData(true, EtcdStaleData.MoveAside, EtcdCheckSeverity.Error)]
-    public void Fault09_Another_clusters_data_is_no_error_where_it_is_to_be_moved_aside(bool isBuilt, EtcdStaleData how, EtcdCheckSeverity severity)
+    public void Fault09_Data_of_another_cluster_is_not_an_error_if_it_will_be_moved_aside(bool isBuilt, EtcdStaleData how, EtcdCheckSeverity severity)
         => Assert.Equal((severity, EtcdDataOwner.AnotherCluster), Judge(Member, t => t with { InitialClusterToken = "next" }, isBuilt, how));
 
     private static (EtcdCheckSeverity, EtcdDataOwner) Judge(

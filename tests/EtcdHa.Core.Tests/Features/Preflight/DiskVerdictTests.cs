@@ -3,7 +3,7 @@ using EtcdHa.Core.Tests.Host;
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
 [Integration]
-public sealed class DiskVerdictTests : PreflightTest
+public sealed class DiskLatencyShortcutTests : PreflightTest
 {
     [Theory]
     [InlineData("0.0099", "0.5", EtcdCheckSeverity.Passed)]
@@ -11,7 +11,7 @@ public sealed class DiskVerdictTests : PreflightTest
     [InlineData("0.02", "0.002", EtcdCheckSeverity.Passed)]
     [InlineData("0.011", "0.011", EtcdCheckSeverity.Warning)]
     [InlineData("10.001", "1.0", EtcdCheckSeverity.Error)]
-    public async Task Only_ten_writes_within_the_limit_of_one_spare_the_measurement(string ten, string one, EtcdCheckSeverity expected)
+    public async Task The_latency_measurement_is_skipped_only_if_ten_writes_together_take_less_than_the_limit_for_one(string ten, string one, EtcdCheckSeverity expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("dd", $"""

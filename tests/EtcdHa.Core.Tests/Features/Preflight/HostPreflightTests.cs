@@ -16,7 +16,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Every_check_has_its_answer_in_four_round_trips_and_nothing_is_left_on_the_host(string shell)
+    public async Task All_checks_have_a_result_after_four_round_trips_and_nothing_is_left_on_the_host(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         EtcdTopology cluster = NewCluster();
@@ -40,7 +40,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault05_A_read_only_etc_is_named_by_its_path_and_the_others_pass(string shell)
+    public async Task Fault05_A_read_only_etc_is_reported_by_path_and_the_other_paths_pass(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         Directory.CreateDirectory(host["/etc/kubernetes/manifests"]);
@@ -72,7 +72,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault17_A_port_in_use_names_the_process_and_is_left_alone(string shell)
+    public async Task Fault17_A_port_in_use_is_reported_with_its_process_and_the_process_keeps_running(string shell)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync(shell);
@@ -93,7 +93,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault17_Without_ss_a_port_in_use_is_found_all_the_same()
+    public async Task Fault17_A_port_in_use_is_detected_without_ss()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Around("for ss in /usr/bin/ss /bin/ss; do [ ! -e $ss ] || mount --bind /dev/null $ss; done");
@@ -106,7 +106,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault09_The_data_of_another_cluster_is_an_error_that_says_whose_it_is()
+    public async Task Fault09_The_data_of_another_cluster_is_an_error_with_its_member_ID_and_cluster_ID()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/var/lib/etcd/member/wal"]);
@@ -120,7 +120,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault14_The_ca_of_another_cluster_is_an_error_and_missing_files_beside_it_a_warning()
+    public async Task Fault14_The_CA_of_another_cluster_is_an_error_and_missing_certificate_files_are_a_warning()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/pki/etcd/ca.crt", Make.Authority().Pem);
@@ -135,7 +135,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault11_Foreign_files_in_the_manifest_folder_are_told_apart(string shell)
+    public async Task Fault11_Files_in_the_manifest_folder_are_classified_and_hidden_files_are_ignored(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         EtcdTopology cluster = NewCluster();

@@ -2,7 +2,7 @@ using System.Net;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Spec.Topology;
-using static EtcdHa.Core.Tests.Features.Preflight.Told;
+using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
@@ -21,10 +21,10 @@ public sealed class NetworkCheckTests
     [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Error)]
     [InlineData("sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Passed)]
     [InlineData("sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Passed)]
-    public void Fault17_Port(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Ports(lines).First()));
+    public void Fault17_A_port_that_another_process_uses_on_the_member_address_is_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Ports(lines).First()));
 
     [Fact]
-    public void Fault17_A_second_etcd_is_named_with_its_data()
+    public void Fault17_A_second_etcd_is_reported_with_its_data_directory()
     {
         CheckResult[] results = [.. Ports("sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\netcd|7|data-dir|/var/lib/etcd/default")];
         ApproveFindings(Lines(results), EtcdCheckSeverity.Passed, EtcdCheckSeverity.Passed, EtcdCheckSeverity.Error, EtcdCheckSeverity.Warning);
@@ -32,7 +32,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void B12_The_metrics_port_must_be_free_on_each_configured_address()
+    public void The_metrics_port_must_be_free_on_each_configured_address()
     {
         EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
         HostAnswer answer = Facts("sockets|\nss|LISTEN 0 1 10.0.0.6:2381 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc");
@@ -44,7 +44,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void The_etcd_of_another_member_is_not_this_members()
+    public void A_port_that_the_etcd_of_another_member_uses_is_an_error()
         => Assert.StartsWith("Error", Line(Ports(Etcd.Replace("infra0", "infra1", StringComparison.Ordinal)).First()), StringComparison.Ordinal);
 
     [Fact]
@@ -58,14 +58,14 @@ public sealed class NetworkCheckTests
     [InlineData("LISTEN 0      4096   127.0.0.53%lo:53   0.0.0.0:*    users:((\"systemd-resolve\",pid=5,fd=14))", "127.0.0.53", 53, 5)]
     [InlineData("LISTEN 0 4096 [::ffff:10.0.0.6]:2379 *:*", "10.0.0.6", 2379, null)]
     [InlineData("LISTEN 0 4096 [fd00::6]:2379 [::]:* users:((\"a\",pid=9,fd=1),(\"a\",pid=10,fd=1))", "fd00::6", 2379, 9)]
-    public void Socket(string line, string address, int port, int? process)
+    public void A_line_of_ss_output_is_parsed_into_address_and_port_and_process(string line, string address, int port, int? process)
         => Assert.Equal(new(IPAddress.Parse(address), port, process), ListeningSocket.ReadSs(line));
 
     [Theory]
     [InlineData("State  Recv-Q Send-Q Local Address:Port Peer Address:Port Process")]
     [InlineData("")]
     [InlineData("ESTAB 0 0 10.0.0.6:2379 10.0.0.7:4711")]
-    public void What_is_no_listening_socket_is_passed_over(string line) => Assert.Null(ListeningSocket.ReadSs(line));
+    public void Lines_of_ss_output_that_are_not_listening_sockets_are_ignored(string line) => Assert.Null(ListeningSocket.ReadSs(line));
 
     [Fact]
     public void An_IPv6_socket_of_proc_is_read()
@@ -83,7 +83,7 @@ public sealed class NetworkCheckTests
     [InlineData("124|", null, EtcdCheckSeverity.Information)]
     [InlineData("0|", null, EtcdCheckSeverity.Passed)]
     [InlineData("no-tool|", true, EtcdCheckSeverity.Information)]
-    public void Fault16_Reachability(string answer, bool? isListening, EtcdCheckSeverity severity)
+    public void Fault16_A_blocked_port_of_another_member_is_an_error(string answer, bool? isListening, EtcdCheckSeverity severity)
     {
         EtcdTopology topology = Samples.Page();
         CheckResult result = Assert.Single(ReachabilityCheck.Evaluate(
@@ -93,7 +93,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void Fault16_The_remedy_names_port_and_both_ends_and_no_answer_at_all_is_said()
+    public void Fault16_The_remedy_names_the_port_and_both_hosts_and_a_missing_result_is_a_warning()
     {
         EtcdMember[] members = [.. Samples.Page().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
@@ -120,7 +120,7 @@ public sealed class NetworkCheckTests
         EtcdCheckSeverity.Warning)]
     [InlineData("image|\nregistry|no-tool|", EtcdCheckSeverity.Warning)]
     [InlineData("", EtcdCheckSeverity.Warning)]
-    public void Fault25_Image(string answer, EtcdCheckSeverity severity)
+    public void Fault25_A_missing_image_is_a_warning_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
         PreflightSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
@@ -135,7 +135,7 @@ public sealed class NetworkCheckTests
         "sandbox-image|\nsandbox-registry|124|",
         EtcdCheckSeverity.Warning,
         "sandbox_image in /etc/containerd/config.toml")]
-    public void B34_Sandbox_image(string answer, EtcdCheckSeverity severity, string remedy)
+    public void A_missing_sandbox_image_is_a_warning_with_a_remedy_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity, string remedy)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-config|plugins.cri.sandbox_image = 'r.invalid:5000/pause:3.9'");
         Assert.Contains("connect r.invalid 5000)", ImageCheck.Script(Subject(), facts), StringComparison.Ordinal);
@@ -150,14 +150,14 @@ public sealed class NetworkCheckTests
     [InlineData("[fd00::1]:5000", "fd00::1 5000")]
     [InlineData("localhost/k8s", "localhost 443")]
     [InlineData("bitnami", "registry-1.docker.io 443")]
-    public void The_registry_is_that_of_the_images_name(string repository, string endpoint)
+    public void The_registry_endpoint_is_derived_from_the_image_repository(string repository, string endpoint)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
         Assert.Contains($"connect {endpoint})", ImageCheck.Script(Subject(change: t => t with { ImageRepository = repository }), facts), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Fault25_Without_a_program_or_a_runtime_there_is_nobody_to_ask()
+    public void Fault25_The_image_is_not_checked_without_an_image_tool_or_with_an_ambiguous_runtime()
     {
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
         Assert.Equal(("", "ImageToolNotFound"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));

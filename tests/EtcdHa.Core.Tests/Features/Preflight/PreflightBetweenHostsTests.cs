@@ -13,7 +13,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault16_Every_port_of_every_host_takes_a_connection_while_the_check_lasts_and_no_longer(string shell)
+    public async Task Fault16_Every_port_of_every_host_accepts_connections_during_the_check_and_is_closed_afterwards(string shell)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost one = await TestHost.CreateAsync(shell);
@@ -30,7 +30,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     }
 
     [Fact]
-    public async Task A_port_is_left_to_the_etcd_whose_manifest_is_there_already()
+    public async Task No_temporary_listener_is_started_on_a_host_that_already_has_an_etcd_manifest()
     {
         await using TestHost one = await TestHost.CreateAsync();
         await using TestHost other = await TestHost.CreateAsync();
@@ -58,7 +58,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault01_Hosts_that_cannot_be_reached_or_give_no_root_are_rows_and_the_others_have_all_of_theirs()
+    public async Task Fault01_An_SSH_or_sudo_failure_is_one_error_row_and_the_other_hosts_are_fully_checked()
     {
         await using TestHost passed = await TestHost.CreateAsync();
         await using TestHost closed = await TestHost.CreateAsync();

@@ -12,7 +12,7 @@ public sealed class TemporaryListenerTests : PreflightTest
     [Theory]
     [InlineData("127.0.0.9")]
     [InlineData("::1")]
-    public async Task It_listens_until_it_is_stopped_and_says_whether_it_still_did(string address)
+    public async Task The_listener_runs_until_it_is_stopped_and_the_stop_reports_whether_it_was_running(string address)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync();
@@ -29,7 +29,7 @@ public sealed class TemporaryListenerTests : PreflightTest
     }
 
     [Fact]
-    public async Task It_does_not_claim_to_listen_on_an_address_the_host_does_not_have()
+    public async Task The_listener_does_not_report_success_on_an_address_that_the_host_does_not_have()
     {
         await using TestHost host = await TestHost.CreateAsync();
         string marker = "etcdha-preflight-" + Guid.NewGuid().ToString("N");
@@ -39,7 +39,7 @@ public sealed class TemporaryListenerTests : PreflightTest
     }
 
     [Fact]
-    public async Task It_ends_by_itself_when_nobody_stops_it()
+    public async Task The_listener_exits_at_its_timeout_if_it_is_not_stopped()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync();

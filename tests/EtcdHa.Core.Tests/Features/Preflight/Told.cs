@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Tests.Features.Preflight;
 
 /// <summary>Builds host responses from literals, and asserts the results of the checks that evaluate them.</summary>
-internal static class Told
+internal static class HostCheckSamples
 {
     public const string Host = "ubuntu@10.0.0.6";
 

@@ -19,7 +19,7 @@ public sealed class ClusterRestoreTests
 
     [Integration]
     [Fact]
-    public async Task Fault72_A_cluster_that_came_alive_while_the_question_was_open_is_not_ended()
+    public async Task Fault72_A_cluster_that_regains_its_quorum_during_the_prompt_is_not_stopped()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         int[] away = [1, 2];
@@ -51,7 +51,7 @@ public sealed class ClusterRestoreTests
     }
 
     [Fact]
-    public void Revisions_only_grow_whatever_is_restored_after_what_and_also_by_a_clock_that_is_behind_the_data()
+    public void Each_restore_starts_above_all_earlier_revisions_even_if_the_clock_is_behind()
     {
         var now = new DateTimeOffset(2026, 12, 24, 0, 0, 0, TimeSpan.Zero);
         long seen = 900_000_000;
@@ -88,7 +88,7 @@ public sealed class ClusterRestoreTests
     }
 
     [Theory, InlineData(0, null), InlineData(32, null), InlineData(8192, "SnapshotRejected")]
-    public void A_file_without_a_checksum_needs_the_switch_and_a_damaged_file_is_always_refused(int cut, string? whenAllowed)
+    public void A_snapshot_without_a_checksum_needs_SkipHashCheck_and_a_damaged_snapshot_is_always_refused(int cut, string? whenAllowed)
     {
         using var files = new TemporaryFolder();
         File.WriteAllBytes(files["a.db"], SnapshotReaderTests.Bytes("3.5.30")[..^cut]);
@@ -102,7 +102,7 @@ public sealed class ClusterRestoreTests
 
     [Fact]
     [Integration]
-    public async Task A_survivors_damaged_database_is_refused_and_nothing_of_it_stays_here()
+    public async Task A_damaged_survivor_database_is_refused_and_its_download_is_deleted()
     {
         using var files = new TemporaryFolder();
         string folder = Directory.CreateDirectory(files["staging"]).FullName;

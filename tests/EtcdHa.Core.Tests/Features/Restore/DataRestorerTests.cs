@@ -19,7 +19,7 @@ public sealed class DataRestorerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task New_data_takes_the_place_of_the_old_also_where_the_log_lies_beside_the_database_and_the_member_was_stopped()
+    public async Task New_data_replaces_the_old_data_of_a_stopped_member_that_has_a_separate_WAL_directory()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/snap/db", "old");
@@ -38,7 +38,7 @@ public sealed class DataRestorerTests
     }
 
     [Fact]
-    public async Task A_folder_of_that_name_that_no_restore_made_is_kept()
+    public async Task An_existing_restore_folder_that_no_restore_created_is_moved_aside()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Folder + "/backup.db", "precious");
@@ -50,7 +50,7 @@ public sealed class DataRestorerTests
     }
 
     [Fact]
-    public async Task What_an_interrupted_restore_made_is_gone_on_with_only_when_it_is_of_the_same_file()
+    public async Task Files_of_an_interrupted_restore_are_reused_only_for_the_same_snapshot()
     {
         await using TestHost host = await TestHost.CreateAsync();
         DataRestorer restorer = On(host);
@@ -77,7 +77,7 @@ public sealed class DataRestorerTests
     }
 
     [Fact]
-    public async Task An_end_that_was_interrupted_is_gone_on_with()
+    public async Task An_interrupted_cleanup_of_the_restore_folder_can_be_repeated()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/snap/db", "new");

@@ -10,7 +10,7 @@ public sealed class RecoveryOptionsTests
     private static readonly ModelHost PoweredOff = new(Role.Voter, Data.Own, Pod.Exited, IsReachable: false);
 
     [Fact]
-    public void Fault76_The_newest_data_comes_first_a_survivors_or_a_snapshots()
+    public void Fault76_Survivors_and_snapshots_are_listed_with_the_newest_data_first()
     {
         ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
         EtcdSnapshot older = ModelFacts.Snapshot(facts.Topology, "older", 20), newer = ModelFacts.Snapshot(facts.Topology, "newer", 500);
@@ -46,7 +46,7 @@ public sealed class RecoveryOptionsTests
         o => o.Command.StartsWith("Restore-", StringComparison.Ordinal));
 
     [Fact]
-    public void U4_The_only_restore_without_a_majority_of_hosts_is_that_of_a_single_member()
+    public void Without_a_majority_of_hosts_the_only_restore_option_is_a_single_member()
     {
         IReadOnlyList<EtcdRecoveryOption> found = Options(ModelFacts.Of(new([ModelHost.Healthy, PoweredOff, PoweredOff])));
 

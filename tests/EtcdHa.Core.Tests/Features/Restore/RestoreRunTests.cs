@@ -48,7 +48,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     private RestoreRequest Survivor => new($"{Cluster.Topology}") { Survivor = "infra0" };
 
     [Fact]
-    public async Task D1_The_survivor_is_stopped_only_after_the_members_without_data_are_disabled()
+    public async Task The_survivor_is_stopped_only_after_the_members_without_data_are_disabled()
     {
         await BuildAsync();
         Hosts[1].Install("mv", $"case $* in *{MemberSteps.ManifestPath}*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
@@ -72,7 +72,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Fault75_A_restore_that_cannot_raise_revisions_is_refused_before_a_member_is_stopped_unless_it_is_allowed()
+    public async Task Fault75_A_restore_that_cannot_bump_the_revision_is_refused_before_any_stop_unless_it_is_allowed()
     {
         await BuildAsync(canRaiseRevision: false);
 
@@ -87,7 +87,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Faults73_74_An_interrupted_restore_resumes_with_the_same_token_and_disarms_the_alarm_of_the_snapshot()
+    public async Task Faults73_74_An_interrupted_restore_resumes_with_the_same_token_and_clears_the_NOSPACE_alarm()
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
@@ -109,7 +109,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Data_that_exceeds_the_quota_is_refused_before_any_change_and_restored_after_the_topology_raises_the_quota()
+    public async Task Data_above_the_quota_is_refused_before_any_change_and_is_restored_after_the_quota_is_raised()
     {
         await BuildAsync(t => t with { ExtraArgs = [new(EtcdQuota.Flag, "8192")] });
 
@@ -162,7 +162,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task K5_H1_A_restore_installs_the_backup_timers_and_the_kubelet_settings_and_copies_no_CA_key()
+    public async Task A_restore_installs_the_backup_timers_and_the_kubelet_settings_and_copies_no_CA_key()
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
         Cluster.Topology = Cluster.Topology with { BackupSchedule = new() };
@@ -178,7 +178,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task U3_Certificates_for_another_address_are_reissued_or_refused_before_a_host_is_changed(bool hasCaKey)
+    public async Task Certificates_for_another_address_are_reissued_or_refused_before_a_host_is_changed(bool hasCaKey)
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost });
         var folder = new StagingFolder(Cluster.StagingPath);
@@ -198,7 +198,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task U3_A_host_with_another_CA_is_refused_before_a_host_is_changed()
+    public async Task A_host_with_another_CA_is_refused_before_a_host_is_changed()
     {
         await BuildAsync();
         var other = new StagingFolder(Cluster.StagingPath + "-other");

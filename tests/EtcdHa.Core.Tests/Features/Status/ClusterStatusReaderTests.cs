@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Tests.Features.Status;
 public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task Fault81_A_cluster_is_Ok_beside_99_that_are_silent_dead_or_lying()
+    public async Task Fault81_A_healthy_cluster_is_Ok_beside_99_that_hang_or_are_down_or_give_wrong_responses()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         EtcdTopology real = cluster.Topology with { Name = "real" };
@@ -57,7 +57,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_member_that_hangs_puts_its_cluster_at_risk_and_two_are_its_quorum()
+    public async Task One_hung_member_makes_the_cluster_AtRisk_and_two_make_it_NoQuorum()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         var reader = Reader(TimeSpan.FromSeconds(24));
@@ -72,7 +72,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Through_SSH_one_login_a_host_is_enough_and_none_outlives_the_answer()
+    public async Task Through_SSH_each_host_gets_one_connection_that_is_closed_after_the_query()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         ConcurrentBag<Host> hosts = [];
@@ -95,7 +95,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task F02_A_member_that_runs_with_force_new_cluster_is_a_problem()
+    public async Task A_member_that_runs_with_force_new_cluster_is_a_problem()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(1, null, "--force-new-cluster");
         var reader = Reader(HangGuard.Limit);

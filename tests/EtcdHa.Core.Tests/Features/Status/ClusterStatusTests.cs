@@ -45,7 +45,7 @@ public sealed class ClusterStatusTests
     [InlineData("TTL", Unknown, 0)]
     [InlineData("N??", Unknown, 0)]
     [InlineData("???", Unknown, 0)]
-    public void A_state_is_the_arithmetic_of_the_quorum(string members, EtcdClusterState state, int spare)
+    public void The_state_and_the_fault_tolerance_follow_from_the_number_of_healthy_members(string members, EtcdClusterState state, int spare)
     {
         EtcdClusterStatus status = Status(members);
 
@@ -76,7 +76,7 @@ public sealed class ClusterStatusTests
 
     [Theory]
     [MemberData(nameof(Troubles))]
-    public void One_member_is_enough_for_trouble(string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
+    public void A_problem_of_one_member_sets_the_state_and_the_reason_of_the_cluster(string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
     {
         EtcdQuorum quorum = Quorum("SSS");
         EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = health }, .. quorum.Members.Skip(1)] });
@@ -85,7 +85,7 @@ public sealed class ClusterStatusTests
     }
 
     [Fact]
-    public void A_busy_member_that_is_alone_is_not_behind()
+    public void A_single_member_whose_applied_index_is_ahead_of_its_Raft_index_has_no_lag()
     {
         EtcdQuorum quorum = Quorum("S");
         EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] });
@@ -111,7 +111,7 @@ public sealed class ClusterStatusTests
     }
 
     [Fact]
-    public void A_member_that_joins_is_told_and_does_not_vote()
+    public void A_learner_is_reported_as_pending_and_does_not_count_as_a_voter()
     {
         EtcdQuorum quorum = Quorum("SSSN");
         EtcdClusterStatus status = Of(quorum with { Members = [.. quorum.Members.Take(3), quorum.Members[3] with { IsLearner = true }] });
@@ -121,7 +121,7 @@ public sealed class ClusterStatusTests
     }
 
     [Fact]
-    public void The_newest_verified_backup_is_this_clusters_own()
+    public void The_time_of_the_newest_verified_backup_ignores_damaged_backups_and_other_clusters()
     {
         static EtcdBackup Backup(int hour, string? cluster, params EtcdSnapshotFinding[] findings) => new()
         {
@@ -144,7 +144,7 @@ public sealed class ClusterStatusTests
     [Theory]
     [InlineData(EtcdBackupScheduleState.Ok, Ok)]
     [InlineData(EtcdBackupScheduleState.Missing, Degraded)]
-    public void D9_A_host_without_its_backup_timer_degrades_the_cluster(EtcdBackupScheduleState lastHost, EtcdClusterState expected)
+    public void A_host_without_its_backup_timer_degrades_the_cluster(EtcdBackupScheduleState lastHost, EtcdClusterState expected)
     {
         EtcdQuorum quorum = Quorum("SSS");
         EtcdBackupScheduleHost[] hosts =

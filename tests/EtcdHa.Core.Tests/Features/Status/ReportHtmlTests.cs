@@ -26,7 +26,7 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void Whatever_a_text_is_it_stays_text()
+    public void HTML_in_any_value_is_escaped()
     {
         XDocument harmless = Page(DetailedFacts.Filled("text"));
         XDocument hostile = Page(DetailedFacts.Filled(Hostile));
@@ -36,14 +36,14 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void Characters_that_hide_or_turn_text_are_shown_by_number()
+    public void Control_and_bidirectional_characters_are_shown_as_escape_sequences()
     {
         string text = Body(DetailedFacts.Filled("a\u202Eb\u001B[31mc\u0000d")).Value;
         Assert.Contains(@"a\u202eb\u001b[31mc\u0000d", text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_page_needs_nothing_from_elsewhere_and_forbids_it()
+    public void The_report_loads_no_external_resources_and_its_content_security_policy_forbids_them()
     {
         string html = Html(DetailedFacts.Healthy());
         XDocument page = Page(DetailedFacts.Healthy());
@@ -57,7 +57,7 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void No_state_is_told_by_colour_alone()
+    public void Every_state_has_a_symbol_and_text_in_addition_to_its_color()
     {
         XElement[] states = [.. Body(DetailedFacts.Filled("text")).Descendants().Where(e => ((string?)e.Attribute("class"))?.Split(' ') is { } c && (c.Contains("state") || c.Contains("tile")))];
 
@@ -66,7 +66,7 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void On_paper_heads_repeat_and_rows_stay_whole()
+    public void In_print_table_headers_repeat_and_rows_are_not_split()
     {
         string style = Page(DetailedFacts.Healthy()).Descendants("style").Single().Value;
         string print = style[style.IndexOf("@media print", StringComparison.Ordinal)..];
@@ -86,7 +86,7 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void A_table_whose_first_row_is_one_cell_names_its_columns_before_it()
+    public void A_table_whose_first_row_is_one_cell_starts_with_a_colgroup()
     {
         XElement table = Section(DetailedFacts.Healthy(), "files").Descendants("table").First();
 

@@ -16,7 +16,7 @@ public sealed partial class StatusReportTests
     [InlineData("SSS ???", 3, "UNKNOWN")]
     [InlineData("SSN ???", 3, "UNKNOWN")]
     [InlineData("SSS ??? NNN", 2, "CRITICAL")]
-    public void A_plugin_ends_with_the_gravest(string clusters, int exitCode, string word)
+    public void The_Nagios_exit_code_is_that_of_the_most_severe_cluster_state(string clusters, int exitCode, string word)
     {
         (string text, int code) = StatusReport.For(
             EtcdStatusFormat.Nagios, clusters.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(c => ClusterStatusTests.Status(c)));
@@ -30,7 +30,7 @@ public sealed partial class StatusReportTests
         => Assert.Equal(2, StatusReport.For(EtcdStatusFormat.Nagios, [ClusterStatusTests.WithAlarm("NOSPACE")]).ExitCode);
 
     [Fact]
-    public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
+    public void The_first_Nagios_line_has_one_pipe_character_followed_by_performance_data()
     {
         Assert.Equal(
             "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 fault_tolerance=1 lag=0 db=0% certificate_days=200",
@@ -61,7 +61,7 @@ public sealed partial class StatusReportTests
     }
 
     [Fact]
-    public void Of_two_sites_with_the_same_labels_the_graver_counts()
+    public void Of_two_clusters_with_the_same_labels_the_more_severe_state_is_exported()
         => Assert.Contains(
             "etcdha_cluster_state{cluster=\"production\",endpoint=\"https://10.0.0.6:2379\"} 4",
             StatusReport.For(EtcdStatusFormat.Prometheus, [Right with { Time = Right.Time.AddMinutes(1) }, ClusterStatusTests.Status("NNN", "production")])

@@ -27,7 +27,7 @@ public sealed class MemberRemoverTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Everything_of_a_member_goes_aside_and_nothing_is_lost_and_a_second_run_finds_nothing(string shell)
+    public async Task All_files_of_a_member_are_moved_aside_without_loss_and_a_second_run_changes_nothing(string shell)
     {
         await using TestHost host = await BuiltAsync(shell);
         using HostProcess etcd = Etcd(host, endsWithManifest: true);
@@ -54,7 +54,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task What_lies_in_the_home_is_moved_by_its_user()
+    public async Task Files_in_the_home_directory_are_moved_as_the_SSH_user()
     {
         await using TestHost host = await BuiltAsync();
         host.Install("mv", "case $* in */home/ubuntu/*) [ \"$(/usr/bin/id -u)\" = 1000 ] || exit 9 ;; esac; exec /usr/bin/mv \"$@\"");
@@ -65,7 +65,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task A_control_plane_s_own_certificates_stay()
+    public async Task Other_files_in_the_PKI_directory_are_kept()
     {
         await using TestHost host = await BuiltAsync();
         host.Write("/etc/kubernetes/pki/apiserver.crt", "apiserver");
@@ -78,7 +78,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task The_manifest_of_a_member_that_was_stopped_goes_aside_too()
+    public async Task The_manifest_of_a_stopped_member_is_also_moved_aside()
     {
         await using TestHost host = await BuiltAsync();
         File.Move(host[Manifest], host["/etc/kubernetes/etcd.yaml.stopped"]);
@@ -90,7 +90,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task A_host_that_took_backups_takes_no_more_and_keeps_those_it_has()
+    public async Task The_backup_timer_is_removed_and_existing_backups_are_kept()
     {
         await using TestHost host = await BuiltAsync();
         Assert.All(BackupUnits.Paths, path => host.Write(path, "placed"));
@@ -106,7 +106,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task A_host_that_was_half_built_is_taken_apart_as_far_as_it_is_there()
+    public async Task A_partly_installed_host_has_only_its_existing_files_moved_aside()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Unit(load: "not-found", active: "inactive", sub: "dead");
@@ -119,7 +119,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task Fault41_An_etcd_that_does_not_end_keeps_its_certificates_and_data_and_the_next_run_goes_on()
+    public async Task Fault41_An_etcd_that_does_not_stop_keeps_its_certificates_and_data_and_the_next_run_finishes()
     {
         await using TestHost host = await BuiltAsync();
         host.Unit(active: "inactive", sub: "dead");
@@ -140,7 +140,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task Data_whose_database_is_locked_is_in_use_whatever_the_process_is_called()
+    public async Task A_locked_database_counts_as_in_use_whatever_the_process_name()
     {
         await using TestHost host = await BuiltAsync();
         using HostProcess holder = await host.LockAsync(_topology.DataDirectory + "/member/snap/db");
@@ -149,7 +149,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task Data_on_a_file_system_of_its_own_goes_aside_within_it()
+    public async Task Data_on_its_own_file_system_is_moved_aside_within_that_file_system()
     {
         await using TestHost host = await BuiltAsync();
         host.Around($"mount --bind {_topology.DataDirectory} {_topology.DataDirectory}");

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Features.Uninstall;
 public sealed class UninstallProcedureTests
 {
     [Fact]
-    public async Task An_etcd_that_began_to_run_while_the_question_was_open_is_not_ended_unasked()
+    public async Task A_member_that_starts_during_the_prompt_is_not_uninstalled_if_the_quorum_needs_it()
     {
         await using TestCluster cluster = await RunningAsync("infra1", "infra2");
         UninstallRequest request = new([cluster.Member], EndsCluster: false);
@@ -30,7 +30,7 @@ public sealed class UninstallProcedureTests
     }
 
     [Fact]
-    public async Task A_cluster_of_which_a_member_is_to_stay_does_not_end()
+    public async Task Uninstalling_two_of_three_running_members_is_refused()
     {
         await using TestCluster cluster = await RunningAsync("infra0", "infra1", "infra2");
         EtcdMember[] members = [.. cluster.Topology.Members.Take(2)];

@@ -79,7 +79,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_downgrade_is_asked_for_once_and_waited_for_until_every_member_has_older_data(bool isAnswerLost)
+    public async Task A_downgrade_is_requested_once_and_awaited_until_every_member_has_the_older_storage_version(bool isAnswerLost)
     {
         _isAnswerLost = isAnswerLost;
         await SetAsync(Target);
@@ -101,7 +101,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cancellation_that_etcd_says_yes_to_and_does_not_do_is_asked_for_again()
+    public async Task A_downgrade_cancellation_that_etcd_accepts_but_ignores_is_sent_again()
     {
         await SetAsync(Target);
         _ignored = 1;

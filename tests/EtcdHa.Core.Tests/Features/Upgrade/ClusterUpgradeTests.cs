@@ -16,7 +16,7 @@ public sealed class ClusterUpgradeTests
     };
 
     [Fact]
-    public void Fault59_One_member_below_the_patch_that_etcd_asks_for_puts_it_on_the_way_and_all_versions_are_told()
+    public void Fault59_One_member_below_the_required_patch_release_adds_that_release_to_the_upgrade_path()
     {
         var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
 
@@ -27,7 +27,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void Fault60_An_argument_that_the_new_etcd_does_not_know_bars_the_way()
+    public void Fault60_An_argument_that_the_new_etcd_does_not_know_blocks_the_upgrade()
     {
         EtcdTopology old = Topology with { KubernetesVersion = "v1.30.14", ImageTag = "3.4.23-0", ExtraArgs = [new("debug=true")] };
         var update = new ClusterUpgrade(View(old, "3.4.23", "3.4.23", "3.4.23"), UpgradePath.Desired(old, "3.5.30", null), "/staging");
@@ -38,7 +38,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void Fault64_The_minor_before_is_refused_once_no_member_is_old()
+    public void Fault64_The_previous_minor_version_is_refused_once_no_member_runs_it()
     {
         EtcdTopology desired = UpgradePath.Desired(Topology, "3.4.23", null);
         Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
@@ -52,7 +52,7 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // from there no member could get 3.6 again
     [InlineData("3.6.14", "3.4.23", true, "-Downgrade")]
     [InlineData("3.5.33", "3.4.23", true, "snapshot")]
-    public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string desired, bool mayDowngrade, string? remedy)
+    public void Fault64_A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(string now, string desired, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };
         var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, desired, null), "/staging") { MayDowngrade = mayDowngrade };
@@ -65,7 +65,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void A_downgrade_that_was_begun_can_be_gone_on_with_and_taken_back()
+    public void A_started_downgrade_can_be_resumed_or_rolled_back()
     {
         EtcdTopology now = Topology with { ImageTag = "3.5.33-0" };
         ClusterView view = View(now, "3.5.33", "3.6.14", "3.6.14");
@@ -89,7 +89,7 @@ public sealed class ClusterUpgradeTests
     [InlineData(false, false, "3.5.33-0")]
     [InlineData(true, false, "3.6.14-0")]
     [InlineData(true, true, "3.6.14-0")]
-    public void A_downgrade_that_etcd_forgot_is_still_taken_back(bool wasBegun, bool isNewestDown, string before)
+    public void A_downgrade_that_etcd_no_longer_reports_can_still_be_rolled_back(bool wasBegun, bool isNewestDown, string before)
     {
         ClusterView view = View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.6.14");
         if (isNewestDown)
@@ -109,7 +109,7 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.5.30", "3.5.16", "3.5.16")]
     [InlineData("3.5.16", "3.5.30", "3.5.30")]
     [InlineData("3.5.30", "3.5.16", "3.5.32")]
-    public void The_way_back_from_another_patch_leads_to_the_held_members(string held, params string[] patches)
+    public void The_rollback_of_a_patch_change_targets_the_version_of_the_held_member(string held, params string[] patches)
     {
         ClusterView view = View(Topology with { ImageTag = held + "-0" }, held, held, held);
         bool isDown = false;
@@ -128,7 +128,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void The_last_member_on_the_way_to_the_patch_between_is_waited_for()
+    public void The_upgrade_waits_for_a_member_that_is_still_starting_with_the_intermediate_patch_release()
     {
         ClusterView view = View("3.5.33", "3.5.33", "3.5.33");
         EtcdQuorumMember starting = view.Quorum.Members[2] with { ServingState = EtcdServingState.NotServing, Health = null };
@@ -137,7 +137,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void A_member_that_does_not_serve_bars_the_way()
+    public void An_unhealthy_member_blocks_the_upgrade()
     {
         ClusterView view = View("3.5.16", "3.5.16", "3.5.16");
         view = view with { Quorum = view.Quorum with { Problems = ["infra1: connection refused"] } };
@@ -146,7 +146,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void The_way_back_leads_to_the_image_of_a_member_that_is_old_and_ends_with_the_last_one()
+    public void The_rollback_target_is_the_image_of_an_old_member_and_there_is_none_once_all_are_upgraded()
     {
         Assert.Equal("3.4.23-0", ClusterUpgrade.RollbackTarget(View("3.4.23", "3.5.32", "3.5.32"), false)?.ImageTag);
         Assert.Equal("3.4.23-0", ClusterUpgrade.RollbackTarget(View("3.4.23", "3.4.23", "3.4.23"), false)?.ImageTag);
@@ -157,7 +157,7 @@ public sealed class ClusterUpgradeTests
     [Theory]
     [InlineData("3.4.23-0")]
     [InlineData("3.5.32-0")]
-    public void An_update_that_was_interrupted_while_a_new_etcd_did_not_run_can_go_back(string tag)
+    public void An_upgrade_that_was_interrupted_while_the_new_etcd_was_down_can_be_rolled_back(string tag)
     {
         ClusterView view = View(Topology with { KubernetesVersion = "v1.30.14", ImageTag = tag }, "3.5.32", "3.4.23", "3.4.23");
         EtcdQuorumMember down = view.Quorum.Members[0] with { ServingState = EtcdServingState.NotServing, Reason = "connection refused", Health = null };
@@ -174,7 +174,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void The_minor_before_is_open_once_etcd_has_made_the_data_fit_for_it()
+    public void The_previous_minor_version_is_allowed_once_etcd_has_downgraded_the_storage_version()
     {
         EtcdTopology now = Topology with { ImageTag = "3.6.11-0" };
         ClusterView view = View(now, "3.6.11", "3.6.11", "3.6.11");

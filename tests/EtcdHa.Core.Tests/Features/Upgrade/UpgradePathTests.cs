@@ -19,7 +19,7 @@ public sealed class UpgradePathTests
     [InlineData("v1.30.14", "3.4.23-0", null, "v1.33.13", "v1.30.14 3.5.24-0", "v1.33.13 3.5.24-0")]
     [InlineData("v1.33.13", "3.5.24-0", null, "v1.37.1", "v1.33.13 3.5.32-0", "v1.33.13 3.6.11-0", "v1.37.1 3.6.11-0", "v1.37.1 3.7.0-0")]
     [InlineData("v1.36.3", "3.6.8-0", null, "v1.36.5", "v1.36.3 3.6.8-0", "v1.36.5 3.6.8-0")]
-    public void Minors_come_one_at_a_time_and_the_manifest_follows(string kubernetes, string tag, string? etcd, string? then, params string[] path)
+    public void The_path_upgrades_one_minor_version_at_a_time_and_changes_the_manifest_in_a_separate_hop(string kubernetes, string tag, string? etcd, string? then, params string[] path)
     {
         EtcdTopology now = Topology(kubernetes, tag);
         IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, etcd, then), EtcdImage.VersionOf(tag)!);
@@ -29,7 +29,7 @@ public sealed class UpgradePathTests
     }
 
     [Fact]
-    public void Members_that_are_further_already_do_not_go_back()
+    public void The_path_does_not_downgrade_members_that_already_run_a_later_version()
     {
         EtcdTopology now = Topology("v1.34.10", "3.6.14-0");
         IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.7.1", null), new(3, 5, 33), new(3, 6, 14), new(3, 6, 14));
@@ -41,7 +41,7 @@ public sealed class UpgradePathTests
     [Theory]
     [InlineData("3.6.14")]
     [InlineData("3.5.33")]
-    public void A_way_back_is_the_same_wherever_it_was_interrupted(string first)
+    public void A_downgrade_path_is_the_same_wherever_it_was_interrupted(string first)
     {
         EtcdTopology now = Topology("v1.36.3", "3.6.14-0");
         IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.5.33", "v1.35.7"), Version.Parse(first), new(3, 6, 14));
@@ -50,12 +50,12 @@ public sealed class UpgradePathTests
     }
 
     [Fact]
-    public void A_registry_of_ones_own_has_its_own_tags()
+    public void A_custom_registry_keeps_its_tag_format()
         => Assert.Equal("3.5.24", UpgradePath.Desired(Topology("v1.33.13", "3.5.16") with { ImageRepository = "mirror" }, "3.5.24", null).ImageTag);
 
     // etcd 3.6 knows both names, and exits if both are set.
     [Fact]
-    public void An_argument_gets_the_name_that_the_manifest_has()
+    public void An_experimental_argument_is_renamed_to_match_the_flag_in_the_new_manifest()
     {
         EtcdTopology now = Topology("v1.33.13", "3.6.8-0") with { ExtraArgs = [new("experimental-watch-progress-notify-interval", "10s")] };
         EtcdTopology desired = UpgradePath.Desired(now, "3.6.8", "v1.36.3");
@@ -84,7 +84,7 @@ public sealed class UpgradePathTests
 
     // An extra argument replaces kubeadm's feature-gates flag, which enables the corruption check at startup.
     [Fact]
-    public void A_feature_gate_keeps_those_that_were_set_beside_it()
+    public void A_flag_that_becomes_a_feature_gate_is_merged_with_the_existing_feature_gates()
     {
         EtcdTopology now = Topology("v1.36.3", "3.6.11-0") with
         {

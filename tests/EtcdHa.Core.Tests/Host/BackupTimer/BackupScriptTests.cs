@@ -27,7 +27,7 @@ public sealed class BackupScriptTests
     [InlineData(2, null, 0, true)] // The leader's backup failed.
     [InlineData(0, 2, Hour, true)] // There is no leader.
     [InlineData(1, 1, Hour, true)]
-    public async Task D9_A_follower_takes_a_backup_unless_the_current_leader_recorded_a_recent_one(int leader, int? recordedBy, int age, bool expected)
+    public async Task A_follower_takes_a_backup_unless_the_current_leader_recorded_a_recent_one(int leader, int? recordedBy, int age, bool expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
 
@@ -38,7 +38,7 @@ public sealed class BackupScriptTests
     }
 
     [Fact]
-    public async Task D9_A_leader_whose_backup_fails_deletes_its_record()
+    public async Task A_leader_whose_backup_fails_deletes_its_record()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/run/save-fails", "");
@@ -144,7 +144,7 @@ public sealed class BackupScriptTests
     [Theory]
     [InlineData(Uid, true)]
     [InlineData("00000000-0000-0000-0000-00000000000b", false)]
-    public async Task After_a_restore_by_hand_the_key_counts_only_if_the_host_has_a_record_of_that_cluster(string recorded, bool expected)
+    public async Task After_a_manual_restore_the_UID_key_is_accepted_only_if_the_host_has_a_record_of_that_cluster(string recorded, bool expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{ClusterRecord.Folder}/b", $"{recorded} 10\n");
@@ -155,7 +155,7 @@ public sealed class BackupScriptTests
     }
 
     [Fact]
-    public async Task The_retention_continues_after_a_restore_by_hand_that_bumped_the_revision()
+    public async Task Retention_continues_after_a_manual_restore_that_bumped_the_revision()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r8.db", "");

@@ -3,14 +3,14 @@ using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Host.DataDirectory;
 
-public sealed class DataDirectoryLookTests
+public sealed class DataDirectoryStateTests
 {
     public static TheoryData<string> Shells => ["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/busybox"];
 
     [Integration]
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task A_data_directory_is_absent_or_empty_or_a_members_and_the_look_changes_nothing(string shell)
+    public async Task Absent_empty_and_used_data_directories_are_distinguished_without_changing_the_host(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         Assert.Equal(new("/var/lib/etcd", false, false, null, null), await LookAsync(host));
@@ -28,7 +28,7 @@ public sealed class DataDirectoryLookTests
 
     [Integration]
     [Fact]
-    public async Task A_log_that_a_power_cut_left_empty_has_an_older_one_before_it()
+    public async Task The_IDs_are_read_from_an_older_WAL_file_if_the_newest_is_empty()
     {
         await using TestHost host = await TestHost.CreateAsync();
         for (int i = 0; i < 6; i++)
@@ -45,7 +45,7 @@ public sealed class DataDirectoryLookTests
 
     [Integration]
     [Fact]
-    public async Task The_log_is_looked_for_where_an_extra_argument_puts_it()
+    public async Task The_WAL_is_read_from_the_wal_dir_argument_of_the_member()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/var/lib/a place/etcd/member"]);
@@ -58,11 +58,11 @@ public sealed class DataDirectoryLookTests
     [Theory]
     [InlineData("")]
     [InlineData("data|something\n")]
-    public void An_answer_of_another_form_is_refused(string answer)
+    public void A_malformed_response_is_refused(string answer)
         => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Page())).ErrorId);
 
     [Fact]
-    public void Text_that_is_not_hexadecimal_is_a_log_that_cannot_be_read()
+    public void WAL_output_that_is_not_hexadecimal_gives_no_metadata()
         => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Page()));
 
     private static readonly DateTimeOffset Written = new(2026, 11, 23, 5, 19, 51, TimeSpan.Zero);

@@ -10,7 +10,7 @@ public sealed class DataOwnershipTests
     private static readonly DataDirectoryState Found = new("/var/lib/etcd", true, true, WalBytes.Ids, new DateTimeOffset(2026, 11, 23, 5, 19, 51, TimeSpan.Zero));
 
     [Fact]
-    public void No_member_is_nobodys()
+    public void A_directory_without_member_data_has_no_owner()
     {
         Assert.Equal(new(EtcdDataOwner.None, ""), Judge(Cluster, 0, new("/var/lib/etcd", false, false, null, null)));
         Assert.Equal(new(EtcdDataOwner.None, ""), Judge(Cluster, 0, new("/var/lib/etcd", true, false, null, null)));
@@ -26,7 +26,7 @@ public sealed class DataOwnershipTests
     }
 
     [Fact]
-    public void Another_members_data_of_the_same_cluster_is_named()
+    public void Data_of_another_member_belongs_to_this_cluster()
     {
         DataOwnership judgement = Judge(Cluster, 1, Found with { WrittenAt = null });
         Assert.Equal(EtcdDataOwner.ThisCluster, judgement.Owner);
@@ -43,7 +43,7 @@ public sealed class DataOwnershipTests
     }
 
     [Fact]
-    public void Fault09_Data_of_another_build_on_the_same_addresses_is_another_clusters()
+    public void Fault09_Data_with_another_token_on_the_same_addresses_belongs_to_another_cluster()
     {
         DataOwnership judgement = Judge(Cluster with { InitialClusterToken = "next-build" }, 0, Found);
         Assert.Equal(EtcdDataOwner.AnotherCluster, judgement.Owner);
@@ -51,7 +51,7 @@ public sealed class DataOwnershipTests
     }
 
     [Fact]
-    public void Fault09_A_build_with_etcds_default_token_is_recognised_and_its_ids_are_called_no_proof()
+    public void Fault09_Data_with_the_default_token_is_recognized_with_a_note_that_its_IDs_are_not_unique()
     {
         EtcdTopology page = Samples.Page() with { Members = [Cluster.Members[0]] };
         WalMetadata ids = new(EtcdIds.MemberId(page, page.Members[0]), EtcdIds.ClusterId(page));

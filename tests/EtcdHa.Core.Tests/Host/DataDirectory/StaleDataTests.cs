@@ -18,7 +18,7 @@ public sealed class StaleDataTests
     private static readonly EtcdTopology Another = Own with { InitialClusterToken = "another" };
 
     [Fact]
-    public async Task Fault09_data_of_another_cluster_is_refused_with_both_IDs_and_nothing_is_touched()
+    public async Task Fault09_Data_of_another_cluster_is_refused_with_both_IDs_and_nothing_is_changed()
     {
         await using TestHost host = await WithDataAsync();
         string before = host.Snapshot();
@@ -33,7 +33,7 @@ public sealed class StaleDataTests
     }
 
     [Fact]
-    public async Task Fault09_moved_aside_it_is_whole_beside_its_place_and_the_member_starts_with_an_empty_directory()
+    public async Task Fault09_MoveAside_preserves_the_old_data_and_leaves_an_empty_data_directory()
     {
         await using TestHost host = await WithDataAsync();
 
@@ -53,7 +53,7 @@ public sealed class StaleDataTests
     [InlineData(EtcdStaleData.Refuse)]
     [InlineData(EtcdStaleData.MoveAside)]
     [InlineData(EtcdStaleData.Adopt)]
-    public async Task The_member_s_own_data_is_gone_on_with_whatever_was_asked_for(EtcdStaleData how)
+    public async Task The_data_of_the_same_member_is_kept_with_every_StaleData_option(EtcdStaleData how)
     {
         await using TestHost host = await WithDataAsync();
 
@@ -89,7 +89,7 @@ public sealed class StaleDataTests
     }
 
     [Fact]
-    public async Task Where_a_manifest_is_the_data_is_its_member_s()
+    public async Task Data_is_kept_if_the_host_already_has_a_manifest()
     {
         await using TestHost host = await WithDataAsync();
         host.Write(MemberSteps.ManifestPath, "manifest");

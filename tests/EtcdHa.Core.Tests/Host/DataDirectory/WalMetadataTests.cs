@@ -9,7 +9,7 @@ public sealed class WalMetadataTests
 {
     [Integration]
     [Fact]
-    public async Task The_log_of_a_real_member_tells_the_ids_the_member_answers_with()
+    public async Task The_WAL_of_a_real_member_has_the_IDs_that_the_member_reports()
     {
         using var ca = new TestCa();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca);
@@ -25,11 +25,11 @@ public sealed class WalMetadataTests
     }
 
     [Fact]
-    public void A_log_of_etcd_3_4_is_read_by_its_first_bytes()
+    public void The_IDs_are_read_from_the_first_bytes_of_an_etcd_3_4_WAL()
         => Assert.Equal(WalBytes.Ids, WalMetadata.Read(WalBytes.Head));
 
     [Fact]
-    public void Whatever_is_cut_off_its_end_there_is_an_answer_and_it_is_never_a_wrong_one()
+    public void A_truncated_WAL_gives_the_correct_IDs_or_none()
     {
         Assert.All(Enumerable.Range(0, WalBytes.Head.Length), length =>
             Assert.True(WalMetadata.Read(WalBytes.Head.AsSpan(0, length)) is not { } ids || ids == WalBytes.Ids, $"cut at {length}"));
@@ -37,7 +37,7 @@ public sealed class WalMetadataTests
     }
 
     [Fact]
-    public void Whichever_byte_is_damaged_there_is_an_answer_and_it_is_never_a_wrong_one() =>
+    public void A_WAL_with_a_flipped_bit_gives_the_correct_IDs_or_none() =>
         Assert.All(Enumerable.Range(0, WalBytes.Head.Length), at =>
         {
             for (int bit = 0; bit < 8; bit++)
@@ -49,7 +49,7 @@ public sealed class WalMetadataTests
         });
 
     [Fact]
-    public void What_is_none_of_etcds_is_not_read()
+    public void Bytes_that_are_not_a_WAL_give_no_metadata()
     {
         Assert.Null(WalMetadata.Read([]));
         Assert.Null(WalMetadata.Read(new byte[WalMetadata.HeadLength]));

@@ -16,7 +16,7 @@ public sealed class FileReadTests
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Texts_are_returned_exactly_as_they_are(string shell)
+    public async Task Text_files_are_returned_unchanged(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         string[] texts = ["", "\n", "no line break", "\n\na\r\n\u200b\\n\n\n", "part|\npresent|no\n==> /etc/0 <==\n", Certificate];

@@ -40,7 +40,7 @@ public sealed class HostPlacementFaultTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Keys_are_cleaned_up_also_when_nobody_reads_what_the_script_says_any_more(string shell)
+    public async Task Staged_keys_are_removed_even_if_the_output_pipe_is_closed(string shell)
     {
         await using TestHost host = await WithOldFilesAsync(shell);
         HostState state = await host.Session.ObserveAsync([Key], TestContext.Current.CancellationToken);
@@ -56,7 +56,7 @@ public sealed class HostPlacementFaultTests
     }
 
     [Fact]
-    public async Task A_checksum_that_differs_is_refused()
+    public async Task A_file_with_a_wrong_checksum_is_refused()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Install("base64", "/usr/bin/base64 \"$@\" | sed 's/new key/odd key/'");
@@ -86,7 +86,7 @@ public sealed class HostPlacementFaultTests
     }
 
     [Fact]
-    public async Task A_read_only_file_system_is_told_so()
+    public async Task A_read_only_file_system_is_reported()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Around("mount --bind /etc/kubernetes /etc/kubernetes && mount -o remount,ro,bind /etc/kubernetes");
@@ -117,7 +117,7 @@ public sealed class HostPlacementFaultTests
     }
 
     [Fact]
-    public async Task Stage_and_target_in_the_same_fresh_mount_are_fine()
+    public async Task A_file_is_placed_if_its_staging_directory_is_in_the_same_mount()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Around("mount -t tmpfs tmpfs /etc/kubernetes; mkdir /etc/kubernetes/pki", $"cp /etc/kubernetes/pki/server.key {host.Root}/key");
@@ -128,7 +128,7 @@ public sealed class HostPlacementFaultTests
     }
 
     [Fact]
-    public async Task A_rename_that_fails_between_two_says_where_it_stopped_and_a_rerun_finishes()
+    public async Task A_failed_second_rename_is_reported_and_a_rerun_completes_the_placement()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Install("mv", $"case $* in *{Key.Path}) echo 'mv: Operation not permitted' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
@@ -149,7 +149,7 @@ public sealed class HostPlacementFaultTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_signal_while_staging_cleans_up_and_one_while_renaming_lets_both_files_go_in(string shell)
+    public async Task A_signal_while_staging_cleans_up_and_a_signal_while_renaming_is_ignored(string shell)
     {
         await using TestHost host = await WithOldFilesAsync(shell);
         HostState state = await host.Session.ObserveAsync([Certificate, Key], TestContext.Current.CancellationToken);
@@ -170,7 +170,7 @@ public sealed class HostPlacementFaultTests
     }
 
     [Fact]
-    public async Task What_a_power_cut_left_of_an_old_staging_goes_and_that_of_a_run_going_on_stays()
+    public async Task An_old_staging_directory_is_removed_and_a_recent_one_is_kept()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Write("/etc/kubernetes/pki/.etcdha.AAAAAAAA/0", "key");

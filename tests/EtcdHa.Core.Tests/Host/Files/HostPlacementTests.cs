@@ -40,7 +40,7 @@ public sealed class HostPlacementTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task What_is_already_right_is_not_even_sent(string shell)
+    public async Task Unchanged_files_are_not_sent(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await host.ApplyAsync(Pki, Certificate, Key);
@@ -55,7 +55,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task A_look_changes_nothing()
+    public async Task Observing_a_host_changes_nothing()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/pki/ca.crt", "other", "600", "1000:1000");
@@ -76,7 +76,7 @@ public sealed class HostPlacementTests
     [InlineData("key\n", "644", "0:0")]
     [InlineData("key\n", "600", "1000:1000")]
     [InlineData("", "600", "0:0")]
-    public async Task A_file_that_differs_is_replaced_by_another_one(string content, string mode, string owner)
+    public async Task A_file_with_different_content_mode_or_owner_is_replaced(string content, string mode, string owner)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Key.Path, content, mode, owner);
@@ -90,7 +90,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task An_existing_directory_gets_owner_and_mode_and_keeps_what_is_in_it()
+    public async Task An_existing_directory_gets_the_desired_mode_and_keeps_its_content()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/wal", "data");
@@ -117,7 +117,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task A_link_is_replaced_by_the_file_and_what_it_led_to_stays_as_it_is()
+    public async Task A_link_is_replaced_by_the_file_and_its_target_is_unchanged()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/precious", "precious");
@@ -134,7 +134,7 @@ public sealed class HostPlacementTests
 
     // An attacker in the SSH user's account replaces the staging directory as soon as it is created.
     [Fact]
-    public async Task Root_writes_through_no_link_that_the_SSH_user_puts_into_the_home()
+    public async Task Root_does_not_write_through_a_link_that_the_SSH_user_plants_in_the_home_directory()
     {
         await using TestHost host = await TestHost.CreateAsync();
         string precious = Path.Combine(host.Root, "precious");
@@ -151,7 +151,7 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
         string reported = (await host.Session.QueryAsync(
-            [new WritablePathCheck().Query(Features.Preflight.Told.Subject())], TestContext.Current.CancellationToken, mayFail: true)).Text;
+            [new WritablePathCheck().Query(Features.Preflight.HostCheckSamples.Subject())], TestContext.Current.CancellationToken, mayFail: true)).Text;
 
         Assert.Contains("ermission denied", error.Message, StringComparison.Ordinal);
         Assert.Contains("ermission denied|~", reported, StringComparison.Ordinal);
@@ -170,7 +170,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task Files_go_into_the_directory_a_link_leads_to()
+    public async Task Files_are_placed_in_the_target_of_a_directory_link()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/etc/real"]);
@@ -199,7 +199,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task Binary_content_of_a_mebibyte_arrives_whole()
+    public async Task A_mebibyte_of_binary_content_arrives_unchanged()
     {
         await using TestHost host = await TestHost.CreateAsync();
         byte[] content = [.. Enumerable.Range(0, 1 << 20).Select(i => (byte)(i * 31 >> 3))];
@@ -234,7 +234,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task No_content_shows_in_a_command_line()
+    public async Task File_content_never_appears_in_a_command_line()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("mv", "tr '\\000' ' ' < /proc/$PPID/cmdline >> /etc/seen; echo \"$@\" >> /etc/seen; exec /usr/bin/mv \"$@\"");

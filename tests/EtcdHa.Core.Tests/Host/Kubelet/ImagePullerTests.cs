@@ -37,9 +37,9 @@ public sealed class ImagePullerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Tools))]
-    public async Task The_tool_for_the_runtime_pulls_once(string tool, string socket, string facts, string pull)
+    public async Task Each_tool_pulls_the_image_only_once(string tool, string socket, string facts, string pull)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket);
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", socket);
         Install(host, tool);
 
         EtcdHostImage first = await PullAsync(host);
@@ -61,7 +61,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("", "podman docker", "podman", false)]
     public async Task The_first_tool_that_shares_the_image_store_is_used_and_any_other_causes_a_warning(string socket, string tools, string chosen, bool warns)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         foreach (string tool in tools.Split(' '))
         {
             Install(host, tool);
@@ -73,9 +73,9 @@ public sealed class ImagePullerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_with_none_of_the_programs_is_told_which_would_do()
+    public async Task A_host_without_an_image_tool_fails_with_the_list_of_supported_tools()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
         Assert.Equal("ImageToolNotFound", error.ErrorId);
         Assert.Contains("crictl, ctr, podman, docker", error.Message, StringComparison.Ordinal);
@@ -88,7 +88,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("/usr/bin/busybox")]
     public async Task A_failed_pull_reports_the_tool_output_without_control_characters(string shell)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "crio/crio.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, shell, "crio/crio.sock");
         host.Install("crictl", "case $* in *pull*) printf 'pulling\\n\\033[31mmanifest unknown\\033[0m\\007\\n' >&2; exit 1 ;; esac");
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
@@ -98,9 +98,9 @@ public sealed class ImagePullerTests : IDisposable
     }
 
     [Fact]
-    public async Task B34_The_configured_sandbox_image_is_pulled_too()
+    public async Task The_configured_sandbox_image_is_pulled_too()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\nsandbox_image = \"registry.invalid/pause:3.9\"\n");
         Install(host, "crictl");
 
@@ -117,9 +117,9 @@ public sealed class ImagePullerTests : IDisposable
     }
 
     [Fact]
-    public async Task B34_Docker_Engine_takes_the_kubelets_sandbox_image()
+    public async Task Docker_Engine_pulls_the_default_sandbox_image_of_the_kubelet()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "docker.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "docker.sock");
         Install(host, "docker");
         EtcdTopology topology = Samples.Page() with { KubernetesVersion = "v1.20.15" };
         Assert.Equal(["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"], (await PullAsync(host, topology: topology)).Steps.Select(s => s.Target));
@@ -128,16 +128,16 @@ public sealed class ImagePullerTests : IDisposable
     [Fact]
     public async Task A_pull_that_takes_too_long_is_stopped()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "crio/crio.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "crio/crio.sock");
         host.Install("crictl", "case $* in *pull*) exec sleep 60 ;; esac");
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => PullAsync(host, TimeSpan.FromSeconds(1)));
         Wording.Mentions(error.Message, TestHost.HostName, Image, " 1 ");
     }
 
     [Fact]
-    public async Task Of_several_runtimes_the_one_that_was_given_is_fed()
+    public async Task With_several_runtimes_the_endpoint_selects_the_pull_tool()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock");
         Install(host, "ctr");
         Install(host, "podman");
         Assert.Equal("ContainerRuntimeAmbiguous", (await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host))).ErrorId);
@@ -154,7 +154,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("registry.k8s.io", "/etc/a/docker.io", null, "/usr/bin/dash")]
     public async Task Ctr_gets_the_directory_of_config_path_that_describes_the_registry(string repository, string folders, string? expected, string shell)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
         Array.ForEach(folders.Split(' '), folder => host.Write(folder + "/hosts.toml", ""));
         Install(host, "ctr");
@@ -170,7 +170,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("version = 3\n[plugins.'io.containerd.transfer.v1.local']\nconfig_path = '/etc/other'\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '/etc/my hosts'")]
     public async Task Config_path_is_read_from_every_version_of_the_configuration(string config)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", config + "\n");
         host.Write("/etc/my hosts/_default/hosts.toml", "");
         host.Write("/etc/other/_default/hosts.toml", "");
@@ -182,7 +182,7 @@ public sealed class ImagePullerTests : IDisposable
     [Fact]
     public async Task Config_path_of_an_imported_file_applies_to_the_sandbox_image_too()
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", Golden.Text("containerd/mirrors/config.toml"));
         host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd 1.7.24 || cat {Golden.PathOf("containerd/mirrors/1.7.24.toml")}");
         host.Write("/etc/docker/certs.d/registry.k8s.io/hosts.toml", "");
@@ -199,7 +199,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("docker.io", false)]
     public async Task A_failed_ctr_pull_names_the_settings_that_ctr_ignores(string mirrored, bool applies)
     {
-        await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
+        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write(
             "/etc/containerd/config.toml",
             $"version = 2\n[plugins.'io.containerd.grpc.v1.cri'.registry.mirrors.'{mirrored}']\nendpoint = ['https://ada:sesame@mirror.example']\n");

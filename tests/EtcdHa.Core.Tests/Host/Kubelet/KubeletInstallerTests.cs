@@ -15,7 +15,7 @@ public sealed class KubeletInstallerTests
     private const string Argument = "--config=" + KubeletOptions.DefaultConfigPath;
 
     [Fact]
-    public async Task A_kubelet_that_runs_and_never_opens_its_health_port_is_not_up()
+    public async Task A_running_kubelet_that_never_opens_its_health_port_fails_the_installation()
     {
         await using TestHost host = await WithKubeletAsync();
         host.KubeletPort(isOpen: false);
@@ -56,7 +56,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_kubelet_that_runs_with_the_files_as_they_are_is_not_restarted()
+    public async Task A_running_kubelet_is_restarted_only_if_its_files_are_newer_than_its_process()
     {
         await using TestHost host = await WithKubeletAsync();
         host.Write(KubeletOptions.DefaultConfigPath, KubeletFiles.Configuration(new KubeletOptions(), new KubeletSettings()));
@@ -74,7 +74,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData("")]
     [InlineData("--config=/etc/kubernetes/kubelet-etcd.yaml.old")]
-    public async Task A_kubelet_that_ignores_the_drop_in_is_told_so(string argument)
+    public async Task A_kubelet_that_ignores_the_drop_in_is_reported(string argument)
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess kubelet = Kubelet(host, argument);
@@ -119,7 +119,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public async Task An_open_port_does_not_prove_a_kubelet_that_ends_a_moment_later(bool wasOpen, bool etcdProvesIt)
+    public async Task A_kubelet_that_opens_its_port_and_then_exits_fails_the_installation(bool wasOpen, bool etcdProvesIt)
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess kubelet = Kubelet(host, Argument);
@@ -138,7 +138,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_kubelet_is_not_waited_for_once_its_own_process_tells_that_it_has_started(bool isItsOwn)
+    public async Task The_wait_ends_early_if_the_current_kubelet_process_logs_that_it_has_started(bool isItsOwn)
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess kubelet = Kubelet(host, Argument);
@@ -152,7 +152,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_kubelet_that_comes_up_anew_each_time_it_is_looked_at_is_not_up()
+    public async Task A_kubelet_whose_PID_keeps_changing_fails_the_installation()
     {
         await using TestHost host = await WithKubeletAsync();
         host.Unit();
@@ -171,7 +171,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task Without_a_journal_the_error_ends_with_what_systemctl_said()
+    public async Task Without_a_journal_the_error_ends_with_the_systemctl_output()
     {
         await using TestHost host = await WithKubeletAsync();
         host.Unit(active: "failed", sub: "failed", onRestart: "echo 'Failed to restart kubelet.service: Unit is bad.' >&2; exit 1");
@@ -184,7 +184,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData("not-found", "inactive", "KubeletServiceNotFound")]
     [InlineData("masked", "inactive", "KubeletMasked")]
-    public async Task A_host_without_a_usable_unit_is_left_as_it_is(string load, string active, string errorId)
+    public async Task A_missing_or_masked_unit_is_refused_before_any_change(string load, string active, string errorId)
     {
         await using TestHost host = await WithKubeletAsync();
         host.Unit(load, active, "dead", "");
@@ -199,7 +199,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_host_whose_kubelet_lies_elsewhere_is_told_so_before_anything_changes()
+    public async Task A_missing_kubelet_binary_is_refused_before_any_change()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Assert.SkipWhen(File.Exists("/usr/bin/kubelet"), "this machine has a kubelet");
@@ -226,7 +226,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_host_without_systemd_is_told_what_is_missing()
+    public async Task A_host_without_systemd_fails_with_the_systemctl_error()
     {
         await using TestHost host = await WithKubeletAsync();
         host.Install("systemctl", "echo 'System has not been booted with systemd as init system (PID 1).' >&2; exit 1");
@@ -238,7 +238,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task An_old_kubelet_gets_the_flags_of_its_page_and_no_configuration()
+    public async Task An_old_kubelet_gets_flags_and_no_configuration_file()
     {
         await using TestHost host = await WithKubeletAsync(version: "v1.22.17");
         string[] arguments = ["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=systemd"];
@@ -255,7 +255,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_change_of_generation_restarts_the_kubelet_and_leaves_the_other_configuration_without_effect()
+    public async Task Switching_to_flags_restarts_the_kubelet_without_the_configuration_file()
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess configured = Kubelet(host, Argument);
@@ -274,7 +274,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task A_kubelet_that_runs_without_one_of_the_flags_is_told_which()
+    public async Task A_kubelet_that_runs_without_a_required_flag_is_reported_with_that_flag()
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess kubelet = Kubelet(host, "--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests");
@@ -289,7 +289,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task B38_The_program_is_the_one_its_unit_starts_or_lies_in_opt(string shell)
+    public async Task The_kubelet_binary_is_taken_from_its_unit_or_found_in_opt(string shell)
     {
         await using TestHost host = await WithKubeletAsync(shell, program: "/opt/bin/kubelet");
         using HostProcess kubelet = Kubelet(host, Argument);
@@ -306,7 +306,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Fact]
-    public async Task B32_B33_A_host_on_which_the_kubelet_would_not_run_etcd_is_left_as_it_is()
+    public async Task An_invalid_node_name_or_cgroup_v1_is_refused_before_any_change()
     {
         await using TestHost host = await WithKubeletAsync();
         File.Delete(Path.Combine(host.Root, "cgroup/cgroup.controllers"));
@@ -328,7 +328,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task B40_Customized_files_are_reported_and_kept_under_another_name(string shell)
+    public async Task Customized_files_are_reported_and_kept_under_another_name(string shell)
     {
         const string DropIn = "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf --pod-infra-container-image=r/pause:3.2\n";
         await using TestHost host = await WithKubeletAsync(shell);
@@ -357,7 +357,7 @@ public sealed class KubeletInstallerTests
     [InlineData("v1.15.0", EtcdKubeletGeneration.Flags113, null, "KubeletFlagRemoved")]
     [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnsupported")]
     [InlineData("v1.33.1", EtcdKubeletGeneration.Auto, "cgroupfs", "CgroupDriverMismatch")]
-    public async Task What_cannot_work_is_refused_before_anything_is_touched(string version, EtcdKubeletGeneration generation, string? driver, string errorId)
+    public async Task An_incompatible_generation_or_cgroup_driver_is_refused_before_any_change(string version, EtcdKubeletGeneration generation, string? driver, string errorId)
     {
         List<Socket> sockets = [];
         await using TestHost host = await WithKubeletAsync(version: version, sockets: sockets);
@@ -374,13 +374,13 @@ public sealed class KubeletInstallerTests
 
     internal static async Task<TestHost> WithKubeletAsync(string shell = "/usr/bin/dash", string version = "v1.36.3", List<Socket>? sockets = null, string program = "/usr/bin/kubelet")
     {
-        TestHost host = await KubeletLookTests.HostAsync(sockets ?? [], shell, sockets is null ? [] : ["containerd/containerd.sock"]);
+        TestHost host = await KubeletFactsTests.HostAsync(sockets ?? [], shell, sockets is null ? [] : ["containerd/containerd.sock"]);
         string folder = Directory.CreateDirectory(Path.Combine(host.Root, "usr-bin")).FullName;
         host.Write(Path.Combine(folder, "kubelet"), $"#!/bin/sh\necho Kubernetes {version}\n", "755");
         string place = program.StartsWith("/opt/", StringComparison.Ordinal)
             ? $"mount -t tmpfs tmpfs /opt && mkdir -p /opt/bin && cp {folder}/kubelet {program}"
             : $"mount -t overlay overlay -o lowerdir={folder}:/usr/bin /usr/bin";
-        host.Around($"{KubeletLookTests.OwnFolders} && {place}");
+        host.Around($"{KubeletFactsTests.OwnFolders} && {place}");
         host.KubeletPort(isOpen: true);
         return host;
     }

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Host.Kubelet;
 
 /// <summary>Runs the real script on a host with fake runtime sockets, programs and configuration files.</summary>
 [Integration]
-public sealed class KubeletLookTests : IDisposable
+public sealed class KubeletFactsTests : IDisposable
 {
     private readonly List<Socket> _sockets = [];
 
@@ -16,7 +16,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task A_host_without_a_runtime_tells_of_none(string shell)
+    public async Task A_host_without_a_runtime_reports_none(string shell)
     {
         await using TestHost host = await HostAsync(shell);
         Assert.Empty(await LookAsync(host));
@@ -24,7 +24,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Containerd_is_asked_for_the_configuration_it_has_in_force(string shell)
+    public async Task The_containerd_configuration_dump_takes_precedence_over_its_file(string shell)
     {
         await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
         host.Install("containerd", """
@@ -45,7 +45,7 @@ public sealed class KubeletLookTests : IDisposable
     [InlineData("1.6.20", "/usr/bin/busybox")]
     [InlineData("1.7.24", "/usr/bin/bash")]
     [InlineData("2.1.9", "/usr/bin/dash")]
-    public async Task B34_B35_What_a_real_containerd_tells_is_read_and_its_passwords_stay(string version, string shell)
+    public async Task The_dump_of_a_real_containerd_is_parsed_and_its_passwords_stay_on_the_host(string version, string shell)
     {
         await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
         host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
@@ -68,7 +68,7 @@ public sealed class KubeletLookTests : IDisposable
     [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
     [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
     [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
-    public async Task B35_B36_Where_the_file_misleads_containerd_is_the_judge(string folder, string version, string? driver, string image)
+    public async Task The_driver_and_sandbox_image_are_those_that_containerd_actually_uses(string folder, string version, string? driver, string image)
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", Golden.Text($"containerd/{folder}/config.toml"));
@@ -90,7 +90,7 @@ public sealed class KubeletLookTests : IDisposable
     }
 
     [Fact]
-    public async Task A_password_in_the_line_of_a_setting_stays()
+    public async Task A_password_on_the_same_line_as_a_setting_stays_on_the_host()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "plugins = { cri = { sandbox_image = 'p', registry = { configs = { r = { auth = { password = 'sesame' } } } } } }\n");
@@ -101,7 +101,7 @@ public sealed class KubeletLookTests : IDisposable
     [Theory]
     [InlineData("--config", "/etc/own.toml")]
     [InlineData("--config=/etc/own.toml")]
-    public async Task The_file_a_running_containerd_was_started_with_is_the_one_that_counts(params string[] arguments)
+    public async Task The_configuration_file_is_the_one_that_the_running_containerd_was_started_with(params string[] arguments)
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         using HostProcess running = host.Start(["/bin/sh", "-c", "read -r line; :", "containerd", .. arguments]);
@@ -114,7 +114,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Without_the_program_containerds_file_is_read_and_its_passwords_stay(string shell)
+    public async Task Without_the_containerd_binary_its_file_is_read_and_its_passwords_stay_on_the_host(string shell)
     {
         await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", """
@@ -134,7 +134,7 @@ public sealed class KubeletLookTests : IDisposable
     }
 
     [Fact]
-    public async Task A_containerd_that_has_no_file_has_cgroupfs_and_a_socket_alone_tells_nothing()
+    public async Task The_driver_of_containerd_is_cgroupfs_without_a_file_and_unknown_without_a_binary()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         Assert.Equal([Containerd(null)], await LookAsync(host));
@@ -144,7 +144,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task CRI_O_is_asked_or_its_files_are_read_in_the_order_of_their_names(string shell)
+    public async Task The_CRI_O_driver_is_queried_or_read_from_its_files_in_name_order(string shell)
     {
         await using TestHost host = await HostAsync(shell, "crio/crio.sock");
         Assert.Equal("systemd", Assert.Single(await LookAsync(host)).CgroupDriver);
@@ -158,7 +158,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task B34_The_sandbox_image_of_CRI_O_is_asked_for_or_read_from_its_files(string shell)
+    public async Task The_CRI_O_sandbox_image_is_queried_or_read_from_its_files(string shell)
     {
         await using TestHost host = await HostAsync(shell, "crio/crio.sock");
         host.Write("/etc/crio/crio.conf", "[crio.image]\npause_image = \"a\"\npause_image_auth_file = \"/x\"\n");
@@ -170,7 +170,7 @@ public sealed class KubeletLookTests : IDisposable
     }
 
     [Fact]
-    public async Task B34_The_sandbox_image_of_Docker_is_the_kubelets_and_of_cri_dockerd_its_own()
+    public async Task The_sandbox_image_of_Docker_comes_from_the_kubelet_and_that_of_cri_dockerd_from_its_own_flag()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "docker.sock", "cri-dockerd.sock");
         host.Install("cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
@@ -182,7 +182,7 @@ public sealed class KubeletLookTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Docker_is_asked_or_its_file_is_read(string shell)
+    public async Task The_Docker_driver_is_queried_or_read_from_daemon_json(string shell)
     {
         await using TestHost host = await HostAsync(shell, "docker.sock", "cri-dockerd.sock");
         Assert.Equal([(EtcdContainerRuntime.CriDockerd, null), (EtcdContainerRuntime.Docker, (string?)null)], await DriversAsync(host));
@@ -193,7 +193,7 @@ public sealed class KubeletLookTests : IDisposable
     }
 
     [Fact]
-    public async Task All_runtimes_are_told_and_the_look_changes_nothing()
+    public async Task All_runtimes_are_detected_without_changing_the_host()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock", "cri-dockerd.sock", "docker.sock");
         string before = host.Snapshot();

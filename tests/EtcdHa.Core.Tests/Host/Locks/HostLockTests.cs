@@ -27,7 +27,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task The_first_change_takes_the_lock_and_the_end_gives_it_back(string shell)
+    public async Task The_first_change_acquires_the_lock_and_closing_the_session_releases_it(string shell)
     {
         DateTimeOffset before = DateTimeOffset.UtcNow;
         await using TestHost host = await TestHost.CreateAsync(shell);
@@ -70,7 +70,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_run_that_locks_a_host_and_has_no_step_there_is_over_in_the_end()
+    public async Task A_run_that_locks_a_host_without_running_a_step_is_recorded_as_completed()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
@@ -85,7 +85,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_connection_that_only_looks_cannot_change_a_host()
+    public async Task A_read_only_session_cannot_change_a_host()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession session = await host.OpenAsync(null);
@@ -97,7 +97,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault24_a_second_run_fails_at_once_and_names_the_holder(string shell)
+    public async Task Fault24_A_second_run_fails_immediately_and_names_the_lock_holder(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using HostSession first = await host.OpenAsync(First);
@@ -116,7 +116,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault24_of_many_runs_that_start_at_once_exactly_one_works_at_a_time_and_the_others_name_it()
+    public async Task Fault24_Exactly_one_of_many_concurrent_runs_gets_the_lock_and_the_others_name_it()
     {
         await using TestHost host = await TestHost.CreateAsync();
         HostSession[] sessions = [.. await Task.WhenAll(Enumerable.Range(0, 8).Select(i => host.OpenAsync($"run-{i}")))];
@@ -145,7 +145,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault23_a_lock_nobody_keeps_expires_the_next_run_says_whose_it_was_and_cleans_up_and_the_first_one_stops(string shell)
+    public async Task Fault23_An_expired_lock_is_taken_over_with_a_warning_and_a_cleanup_and_the_old_run_stops(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using HostSession first = await host.OpenAsync(First, Short);
@@ -169,7 +169,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault23_what_an_interrupted_run_left_is_cleaned_up_also_when_nothing_is_left_to_do()
+    public async Task Fault23_Leftovers_of_an_interrupted_run_are_removed_even_if_no_change_is_needed()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First, Short);
@@ -209,7 +209,7 @@ public sealed class HostLockTests
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_lock_is_broken_behind_a_step_that_ends_soon_and_its_run_stops(string shell)
+    public async Task Breaking_a_lock_waits_for_a_short_step_and_then_stops_its_run(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using HostSession first = await host.OpenAsync(First);
@@ -223,7 +223,7 @@ public sealed class HostLockTests
     [Theory]
     [InlineData(UntilWoken, First)]
     [InlineData($"until [ -e /etc/waiting ]; do sleep 0.01; done; sed -i s/{First}/{Second}/ {Lock}", Second)]
-    public async Task A_lock_is_not_broken_under_a_step_that_goes_on_nor_when_another_run_has_got_it_meanwhile(string step, string holder)
+    public async Task A_lock_is_not_broken_if_its_step_keeps_running_or_another_run_acquires_it(string step, string holder)
     {
         await using TestHost host = await TestHost.CreateAsync();
 
@@ -283,7 +283,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_sudo_password_that_is_refused_is_tried_by_no_further_heartbeat_and_not_to_give_the_lock_back()
+    public async Task A_rejected_sudo_password_is_not_retried_by_a_heartbeat_or_the_release()
     {
         bool isWrong = false;
         int refused = 0;
@@ -307,7 +307,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_restart_of_the_host_clears_the_lock_and_ends_the_run_that_held_it()
+    public async Task A_host_reboot_clears_the_lock_and_stops_the_run_that_held_it()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First);
@@ -324,7 +324,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task What_another_run_changed_after_the_look_is_not_overwritten()
+    public async Task A_file_that_another_run_changed_after_the_observation_is_not_overwritten()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession late = await host.OpenAsync(Second);
@@ -343,7 +343,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault22_a_step_that_was_stopped_is_told_by_the_next_run()
+    public async Task Fault22_The_next_run_warns_about_a_cancelled_step()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
@@ -361,7 +361,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault22_a_step_that_is_cancelled_gives_the_lock_back_in_the_round_trip_that_stops_it()
+    public async Task Fault22_Cancelling_a_step_releases_the_lock_before_the_session_is_closed()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First);
@@ -373,7 +373,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_run_that_connects_again_goes_on_in_the_same_journal()
+    public async Task A_run_that_reconnects_continues_in_the_same_journal()
     {
         await using TestHost host = await TestHost.CreateAsync();
         for (int i = 0; i < 2; i++)
@@ -388,7 +388,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_step_that_fails_ends_its_run_and_the_next_one_says_nothing_of_it()
+    public async Task A_failed_step_marks_its_run_as_failed_and_the_next_run_gives_no_warning()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
@@ -405,7 +405,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task No_content_of_a_file_is_in_lock_or_journal()
+    public async Task File_content_never_appears_in_the_lock_or_the_journal()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession session = await host.OpenAsync(First))
@@ -446,7 +446,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task The_journal_keeps_the_newest_runs_only_and_survives_lines_that_were_cut()
+    public async Task The_journal_keeps_the_newest_20_runs_and_tolerates_truncated_lines()
     {
         await using TestHost host = await TestHost.CreateAsync();
         for (int i = 0; i < 23; i++)

@@ -46,7 +46,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.34.1", Registry, "3.6.4-0")]
     [InlineData("v1.36.3", Registry, "3.6.8-0")]
     [InlineData("v1.37.1", Registry, "3.7.0-0")]
-    public void The_default_image_is_kubeadms_of_the_patch(string version, string repository, string tag) =>
+    public void The_default_image_matches_that_of_the_kubeadm_patch_release(string version, string repository, string tag) =>
         Assert.Equal($"{repository}/etcd:{tag}", EtcdImage.For(Samples.Page(version)));
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.33.13", "listen-metrics-urls " + Both)]
     [InlineData("v1.34.9", "listen-metrics-urls " + Current)]
     [InlineData("v1.36.3", "listen-metrics-urls " + Current)]
-    public void The_default_flags_are_kubeadms_of_the_patch(string version, string flags)
+    public void The_default_flags_match_those_of_the_kubeadm_patch_release(string version, string flags)
     {
         EtcdTopology topology = Samples.Page(version);
         string[] expected = flags.Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -105,7 +105,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.33.13", "port: 2381", true)]
     [InlineData("v1.34.0", "creationTimestamp", false)]
     [InlineData("v1.34.0", "port: probe-port", true)]
-    public void The_manifest_changes_at_kubeadms_patch(string version, string text, bool holds)
+    public void Manifest_fields_change_in_the_same_patch_release_as_in_kubeadm(string version, string text, bool holds)
     {
         EtcdTopology topology = Samples.Page(version);
 
@@ -114,11 +114,11 @@ public sealed class KubernetesReleasesTests
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
-    public void Kubeadms_own_pair_of_every_patch_passes_the_gate(string version) => VersionGate.Check(Samples.Page(version), []);
+    public void The_default_etcd_of_every_patch_release_passes_the_version_gate(string version) => VersionGate.Check(Samples.Page(version), []);
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
-    public void Etcd_of_every_patch_knows_every_flag_of_its_manifest(string version)
+    public void The_default_etcd_of_every_patch_release_supports_all_flags_of_its_manifest(string version)
     {
         EtcdTopology topology = Samples.Page(version);
         Version etcd = EtcdImage.VersionOf(EtcdImage.TagOf(topology))!;
@@ -132,7 +132,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("1.20.2")]
     [InlineData("1.31.14")]
     [InlineData("1.36.3")]
-    public void The_images_of_a_version_are_what_kubeadm_lists(string version) => Assert.Equal(
+    public void The_images_of_a_version_match_the_kubeadm_image_list(string version) => Assert.Equal(
         Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries),
         KubeadmImages.All(Samples.Page("v" + version)).Select(i => i.Image));
 
@@ -150,7 +150,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("1.34.3")]
     [InlineData("1.36.3")]
     [InlineData("1.37.1")]
-    public void Beside_an_external_etcd_the_images_are_what_kubeadm_lists(string version) => Assert.Equal(
+    public void The_images_for_an_external_etcd_match_the_kubeadm_image_list(string version) => Assert.Equal(
         Golden.Text($"kubeadm-{version}/images-list-external.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries),
         KubeadmImages.All(Samples.Page("v" + version)).Where(i => !KubeadmImages.IsEtcd(i)).Select(i => i.Image));
 
@@ -159,7 +159,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.14.0", "kube-proxy:v1.14.0 pause:3.1 etcd:3.3.10 coredns:1.3.1")]
     [InlineData("v1.28.4", "kube-proxy:v1.28.4 pause:3.9 etcd:3.5.9-0 coredns:v1.10.1")]
     [InlineData("v1.29.0", "kube-proxy:v1.29.0 coredns:v1.11.1 pause:3.9 etcd:3.5.10-0")]
-    public void The_list_of_a_mirror_is_flat(string version, string last) => Assert.Equal(
+    public void Images_in_a_mirror_have_no_nested_paths(string version, string last) => Assert.Equal(
         last.Split(' ').Select(i => "mirror.example.com/k8s/" + i),
         KubeadmImages.All(Samples.Page(version), "mirror.example.com/k8s").Skip(3).Select(i => i.Image));
 

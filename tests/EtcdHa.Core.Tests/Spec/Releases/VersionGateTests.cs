@@ -16,7 +16,7 @@ public sealed class VersionGateTests
     [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "v1.24.17 3.4.3-0")]
     [InlineData("v1.16.0", "3.2.24", "--listen-metrics-urls", "v1.15.12 3.2.24")]
     [InlineData("v1.15.12", "3.6.8-0", "shell", "v1.16.15 3.6.8-0")]
-    public void A_pair_that_will_not_start_is_refused_with_the_reason_and_the_nearest_pair(string version, string tag, string reason, string nearest)
+    public void Incompatible_Kubernetes_and_etcd_versions_are_refused_with_the_reason_and_an_alternative(string version, string tag, string reason, string nearest)
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag });
 
@@ -37,10 +37,10 @@ public sealed class VersionGateTests
     [InlineData("v1.35.6", "3.6.0-0")]
     [InlineData("v1.36.3", "3.7.0")]
     [InlineData("v1.16.15", "3.6.8-0")]
-    public void A_pair_that_starts_passes(string version, string tag) => VersionGate.Check(Samples.Page(version) with { ImageTag = tag }, []);
+    public void Compatible_Kubernetes_and_etcd_versions_are_accepted(string version, string tag) => VersionGate.Check(Samples.Page(version) with { ImageTag = tag }, []);
 
     [Fact]
-    public void Kubeadms_manifest_of_a_pair_that_is_refused_can_still_be_made()
+    public void A_manifest_can_still_be_generated_for_incompatible_versions()
     {
         EtcdTopology topology = Samples.Page() with { ImageTag = "3.5.99-custom" };
 
@@ -73,7 +73,7 @@ public sealed class VersionGateTests
     [InlineData("v1.33.13", "experimental-corrupt-check-time")]
     [InlineData("v1.31.14", "tls-min-version")]
     [InlineData("v1.13.0", "quota-backend-bytes")]
-    public void An_extra_argument_that_this_etcd_has_passes(string version, string flag) =>
+    public void An_extra_argument_that_this_etcd_supports_is_accepted(string version, string flag) =>
         Assert.DoesNotContain(Warnings(Samples.Page(version) with { ExtraArgs = [new(flag, "x")] }), w => w.Contains(flag, StringComparison.Ordinal));
 
     [Theory]
@@ -81,7 +81,7 @@ public sealed class VersionGateTests
     [InlineData("v1.34.9", null, "experimental-watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval", "--watch-progress-notify-interval")]
     [InlineData("v1.33.13", "3.6.8-0", "watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval", "--watch-progress-notify-interval")]
     [InlineData("v1.33.13", "3.6.8-0", "feature-gates", "InitialCorruptCheck=false", "experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck")]
-    public void A_setting_that_etcd_gets_under_both_its_names_is_refused(string version, string? tag, string name, string value, string old, string renamed)
+    public void A_setting_given_under_both_its_old_and_new_name_is_refused(string version, string? tag, string name, string value, string old, string renamed)
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(name, value)] });
 
@@ -96,11 +96,11 @@ public sealed class VersionGateTests
     [InlineData("v1.36.3", "watch-progress-notify-interval", "1s")]
     [InlineData("v1.33.13", "experimental-initial-corrupt-check", "false")]
     [InlineData("v1.36.3", "experimental-corrupt-check-time", "1h")]
-    public void A_setting_under_one_name_passes(string version, string name, string value) =>
+    public void A_setting_given_under_one_name_is_accepted(string version, string name, string value) =>
         VersionGate.Check(Samples.Page(version) with { ExtraArgs = [new(name, value)] }, []);
 
     [Fact]
-    public void An_extra_argument_that_no_known_etcd_has_is_a_warning() =>
+    public void An_unknown_extra_argument_causes_a_warning() =>
         Wording.Approve(Warnings(Samples.Page() with { ExtraArgs = [new("quota-backend-byte", "1")] }));
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class VersionGateTests
     [InlineData("custom-3.5.24")]
     [InlineData("3.6")]
     [InlineData("3.1.12")]
-    public void A_tag_that_names_no_known_version_is_a_warning(string tag) =>
+    public void A_tag_without_a_known_version_causes_a_warning(string tag) =>
         Assert.Contains($"'{tag}'", Assert.Single(Warnings(Samples.Page() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })), StringComparison.Ordinal);
 
     [Theory]
@@ -118,14 +118,14 @@ public sealed class VersionGateTests
     [InlineData("v1.21.0", null)]
     [InlineData("v1.13.0", null)]
     [InlineData("v1.33.13", "3.5.25-0")]
-    public void An_etcd_with_a_known_advisory_is_a_warning(string version, string? tag) =>
+    public void An_etcd_version_with_a_known_advisory_causes_a_warning(string version, string? tag) =>
         Wording.Approve(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
 
     [Theory]
     [InlineData("v1.36.3", "3.6.14-0")]
     [InlineData("v1.33.13", "3.5.33-0")]
     [InlineData("v1.21.14", "3.4.38-0")]
-    public void An_etcd_without_advisory_is_no_warning(string version, string? tag) =>
+    public void An_etcd_version_without_an_advisory_causes_no_warning(string version, string? tag) =>
         Assert.Empty(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class VersionGateTests
     [InlineData("tls-min-version", "3.3.27", false)]
     [InlineData("experimental-initial-corrupt-check", "3.6.99", true)]
     [InlineData("experimental-initial-corrupt-check", "3.7.0", false)]
-    public void A_flag_that_came_with_a_patch_is_known_from_that_patch_of_each_minor(string flag, string etcd, bool holds) =>
+    public void A_backported_flag_is_supported_from_its_patch_release_in_each_minor_version(string flag, string etcd, bool holds) =>
         Assert.Equal(holds, EtcdFlags.Find(flag)!.Includes(Version.Parse(etcd)));
 
     private static List<string> Warnings(EtcdTopology topology)
@@ -151,7 +151,7 @@ public sealed class VersionGateTests
     private static EtcdTopologyException Refusal(EtcdTopology topology) => Assert.Throws<EtcdTopologyException>(() => VersionGate.Check(topology, []));
 
     [Fact]
-    public void A_metrics_port_of_its_own_is_refused_where_etcd_has_no_such_listener()
+    public void A_custom_metrics_port_is_refused_if_etcd_has_no_metrics_listener()
     {
         EtcdTopology topology = Samples.Page("v1.13.12") with { MetricsPort = 3381 };
 

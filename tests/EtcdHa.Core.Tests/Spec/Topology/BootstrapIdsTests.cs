@@ -9,12 +9,12 @@ public sealed class BootstrapIdsTests
     private static readonly string Founded = EtcdIds.Hex(EtcdIds.ClusterId(Cluster));
 
     [Fact]
-    public void The_cluster_the_topology_founds_needs_no_words_whatever_its_members_ids_are() =>
+    public void A_matching_cluster_ID_is_accepted_regardless_of_the_member_IDs() =>
         // A member that was added by `member add` under the same name and address has an ID with a timestamp in its hash.
         Assert.Equal(["", "", ""], Explain(Cluster, Founded, Founded, null));
 
     [Fact]
-    public void A_cluster_that_grew_keeps_the_id_of_fewer_founders()
+    public void A_grown_cluster_is_accepted_with_the_ID_of_its_original_members()
     {
         EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
 
@@ -23,7 +23,7 @@ public sealed class BootstrapIdsTests
     }
 
     [Fact]
-    public void One_member_with_the_data_of_another_cluster_is_named_and_the_others_are_not()
+    public void Only_the_member_with_the_data_of_another_cluster_is_reported()
     {
         IReadOnlyList<string> texts = Explain(Cluster, Founded, "b820765565247b8f", Founded);
 
@@ -64,7 +64,7 @@ public sealed class BootstrapIdsTests
     [InlineData("this-build", true)]
     [InlineData(null, false)]
     [InlineData("etcd-cluster", false)]
-    public void A_cluster_that_shrank_proves_itself_by_a_member_id_only_with_a_token_of_its_own(string? token, bool isProven)
+    public void A_shrunk_cluster_is_recognized_by_its_member_IDs_only_if_it_has_a_custom_token(string? token, bool isProven)
     {
         EtcdTopology five = Cluster with { InitialClusterToken = token, Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
         EtcdTopology three = five with { Members = Cluster.Members };
@@ -74,14 +74,14 @@ public sealed class BootstrapIdsTests
     }
 
     [Fact]
-    public void A_topology_whose_token_is_still_to_be_made_is_not_compared() =>
+    public void IDs_are_not_compared_before_the_token_is_generated() =>
         Assert.All(Explain(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, "a", "b", "c"), text => Assert.Empty(text));
 
     [Fact]
-    public void Nobody_answered_is_no_other_cluster() => Assert.All(Explain(Cluster, null, null, null), text => Assert.Empty(text));
+    public void Members_that_did_not_respond_are_not_reported() => Assert.All(Explain(Cluster, null, null, null), text => Assert.Empty(text));
 
     [Fact]
-    public void Identities_are_those_a_real_cluster_has()
+    public void Computed_IDs_match_those_of_a_real_cluster()
     {
         // golden: etcd-3.4.23/member-list-simple.txt and endpoint-status-json.txt
         var topology = new EtcdTopology

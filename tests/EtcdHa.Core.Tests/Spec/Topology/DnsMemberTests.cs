@@ -16,7 +16,7 @@ public sealed class DnsMemberTests
     }).Topology;
 
     [Fact]
-    public void The_name_is_advertised_and_the_address_listened_on()
+    public void A_member_advertises_its_DNS_name_and_listens_on_its_address()
     {
         string manifest = EtcdManifest.Write(Named, Named.Members[1]);
 
@@ -42,14 +42,14 @@ public sealed class DnsMemberTests
     }
 
     [Fact]
-    public void The_members_ID_is_that_of_the_URL_with_the_name() =>
+    public void The_member_ID_is_computed_from_the_URL_with_the_DNS_name() =>
         Assert.Equal(EtcdIds.MemberId(["https://infra1.example.com:2380"], Named.InitialClusterToken), EtcdIds.MemberId(Named, Named.Members[1]));
 
     [Theory]
     [InlineData("v1.36.3")]
     [InlineData("v1.30.14")]
     [InlineData("v1.20.2")]
-    public void It_comes_back_from_kubeadms_configurations_and_from_the_topology_file(string version)
+    public void DNS_names_survive_a_round_trip_through_kubeadm_configurations_and_the_topology_file(string version)
     {
         EtcdTopology topology = TopologyRules.Validate(Named with { KubernetesVersion = version, KubeadmApiVersion = null }).Topology;
 
@@ -64,7 +64,7 @@ public sealed class DnsMemberTests
     }
 
     [Fact]
-    public void A_member_known_by_name_only_is_refused_as_nobody_knows_where_it_listens()
+    public void A_member_with_a_DNS_name_but_no_known_address_is_refused()
     {
         var error = Assert.Throws<EtcdTopologyException>(() =>
             KubeadmConfigImport.Read([new KubeadmConfigText("infra0", KubeadmConfigWriter.Write(Named, Named.Members[0]))], null));
@@ -79,12 +79,12 @@ public sealed class DnsMemberTests
     [InlineData("localhost")]
     [InlineData("infra_0.example.com")]
     [InlineData("")]
-    public void What_no_certificate_or_listener_could_go_with_is_refused(string name) =>
+    public void An_invalid_DNS_name_is_refused(string name) =>
         Assert.Equal("MemberDnsNameInvalid", Assert.Throws<EtcdTopologyException>(() =>
             TopologyRules.ValidateMember(new EtcdMember("infra0", "10.0.0.6") { DnsName = name })).ErrorId);
 
     [Fact]
-    public void Two_members_cannot_share_a_name() =>
+    public void Two_members_cannot_share_a_DNS_name() =>
         Assert.Equal("MemberDnsNameDuplicate", Assert.Throws<EtcdTopologyException>(() => TopologyRules.Validate(Named with
         {
             Members = [.. Named.Members.Select(m => m with { DnsName = "etcd.example.com" })],

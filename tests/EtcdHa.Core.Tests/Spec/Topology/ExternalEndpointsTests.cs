@@ -23,7 +23,7 @@ public sealed class ExternalEndpointsTests
     [InlineData("https://10.0.0.6", EtcdExternalState.WrongPort, "infra0")]
     [InlineData("https://10.0.0.9:2379", EtcdExternalState.NotMember, null)]
     [InlineData("10.0.0.6:2379", EtcdExternalState.NotMember, null)]
-    public void Each_is_a_members_or_told_why_not(string endpoint, EtcdExternalState state, string? member)
+    public void Each_endpoint_is_matched_to_a_member_or_reported_with_the_reason(string endpoint, EtcdExternalState state, string? member)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows = Compare(endpoint);
 

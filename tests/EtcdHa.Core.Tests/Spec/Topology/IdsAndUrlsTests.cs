@@ -10,7 +10,7 @@ public sealed class IdsAndUrlsTests
     [Theory]
     [InlineData("etcd-3.4.23")]
     [InlineData("etcd-3.5.30")]
-    public void Ids_of_a_running_cluster_follow_from_its_urls(string golden)
+    public void Computed_member_and_cluster_IDs_match_those_of_a_real_cluster(string golden)
     {
         string json = Golden.Text($"{golden}/member-list-json.txt").Split('\n')[0];
         using var list = JsonDocument.Parse(json);
@@ -27,7 +27,7 @@ public sealed class IdsAndUrlsTests
     }
 
     [Fact]
-    public void Another_token_gives_other_ids()
+    public void The_cluster_ID_depends_on_the_token_but_not_on_the_member_order()
     {
         EtcdTopology page = Samples.Page();
 
@@ -37,7 +37,7 @@ public sealed class IdsAndUrlsTests
     }
 
     [Fact]
-    public void Urls_take_the_members_port_before_the_topologys()
+    public void A_member_port_overrides_the_topology_port_in_URLs()
     {
         EtcdTopology topology = Samples.PageOnIPv6() with { ClientPort = 12379 };
         EtcdMember member = topology.Members[0] with { PeerPort = 12380 };
@@ -56,13 +56,13 @@ public sealed class IdsAndUrlsTests
     [InlineData("v1.34.9", "registry.k8s.io/etcd:3.6.5-0")]
     [InlineData("v1.35.6", "registry.k8s.io/etcd:3.6.6-0")]
     [InlineData("v1.36.3", "registry.k8s.io/etcd:3.6.8-0")]
-    public void The_image_is_kubeadms_for_the_version(string version, string image) =>
+    public void The_default_image_matches_kubeadm_for_each_version(string version, string image) =>
         Assert.Equal(image, EtcdImage.For(Samples.Page(version)));
 
     [Theory]
     [InlineData("1.31.14")]
     [InlineData("1.36.3")]
-    public void The_image_is_the_one_kubeadm_lists(string version) =>
+    public void The_default_image_is_in_the_kubeadm_image_list(string version) =>
         Assert.Contains(EtcdImage.For(Samples.Page(version)), Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n'));
 
     [Theory]
@@ -71,7 +71,7 @@ public sealed class IdsAndUrlsTests
     [InlineData("1:0:0:2:0:0:0:3", "1:0:0:2::3")]
     [InlineData("1:0:2:3:4:5:6:7", "1:0:2:3:4:5:6:7")]
     [InlineData("10.0.0.6", "10.0.0.6")]
-    public void Addresses_are_printed_as_go_prints_them(string text, string canonical) =>
+    public void Addresses_are_formatted_as_Go_formats_them(string text, string canonical) =>
         Assert.Equal(canonical, IpLiteral.Canonical(text));
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class IdsAndUrlsTests
     }
 
     [Fact]
-    public void Sans_are_the_address_then_the_members_then_the_topologys_each_once()
+    public void SANs_list_the_address_then_member_SANs_then_topology_SANs_without_duplicates()
     {
         EtcdTopology topology = Samples.Page() with { ServerCertSans = ["etcd.example.com", "10.0.0.6"], PeerCertSans = ["p.example.com"] };
         EtcdMember member = topology.Members[0] with { ServerCertSans = ["infra0.example.com"] };

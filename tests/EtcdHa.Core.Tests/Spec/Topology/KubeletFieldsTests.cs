@@ -22,7 +22,7 @@ public sealed class KubeletFieldsTests
         """{"clusterDNS":["10.0.0.10"],"evictionHard":{"memory.available":"5%"},"failSwapOn":false,"maxPods":17,"providerID":"17"}""";
 
     [Fact]
-    public void H1_The_decisions_are_read_and_written_and_a_member_overrides_single_options()
+    public void Settings_survive_a_round_trip_and_a_member_overrides_single_kubelet_options()
     {
         EtcdTopology topology = Read("""
             caKeyHost: infra1
@@ -64,7 +64,7 @@ public sealed class KubeletFieldsTests
     [InlineData(null)]
     [InlineData(Settings)]
     [InlineData("""{"authentication":{"x509":{"clientCAFile":"/ca.crt"}}}""")]
-    public void The_settings_are_recognized_in_a_configuration_of_a_host(string? settings)
+    public void Extra_settings_are_read_back_from_a_kubelet_configuration(string? settings)
         => Assert.Equal(settings, KubeletFields.SettingsIn(KubeletConfiguration.Write(new(Setting: settings), new())));
 
     private static EtcdTopology Read(string yaml) => TopologyRules.Validate(TopologyFile.Read(Start + yaml, "etcd.yaml")).Topology;

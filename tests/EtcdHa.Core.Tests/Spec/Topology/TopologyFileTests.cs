@@ -58,7 +58,7 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void Only_what_is_not_default_is_written()
+    public void Only_nondefault_values_are_written()
     {
         EtcdTopology topology = Samples.Page() with
         {
@@ -89,7 +89,7 @@ public sealed class TopologyFileTests
     [InlineData("initialClusterToken: none\n", null, false)]
     [InlineData("initialClusterToken: abc\n", "abc", false)]
     [InlineData("initialClusterToken: abc\ninitialClusterTokenGenerated: true\n", "abc", true)]
-    public void The_token_is_to_be_made_left_out_given_or_made(string line, string? token, bool isGenerated)
+    public void A_pending_omitted_given_or_generated_token_survives_a_round_trip(string line, string? token, bool isGenerated)
     {
         EtcdTopology topology = TopologyFile.Read(Head + line + Members, "f");
 
@@ -146,7 +146,7 @@ public sealed class TopologyFileTests
         => Assert.Equal(["quota-backend-bytes=8589934592", "pre-vote=true"], TopologyFile.Read(Head + yaml + Members, "f").ExtraArgs.Select(a => a.ToString()));
 
     [Fact]
-    public void Deep_nesting_is_refused_and_not_followed()
+    public void Deeply_nested_YAML_is_refused()
     {
         string yaml = new('[', 5000);
 
@@ -154,7 +154,7 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void Any_text_is_read_or_refused_with_a_place()
+    public void Any_text_is_read_or_refused_with_a_line_and_column()
     {
         string[] pieces = [Head, Members, "members:", "\n", "  ", "- ", "name: a", ": ", "ssh", "{", "}", "[", "\"", "'", "#", "&a", "*a", "!", "|", ">", "\t", "---", "%", "?", "~", "1", "\0", "é"];
         Gen<string> texts = Gen.Elements(pieces).ListOf().Select(string.Concat);
@@ -173,7 +173,7 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void Reading_what_was_written_gives_the_same_topology()
+    public void A_topology_survives_a_round_trip_through_its_file()
     {
         Prop.ForAll(Topologies().ToArbitrary(), topology =>
         {
@@ -210,7 +210,7 @@ public sealed class TopologyFileTests
     [InlineData("  jumpHost: [a b]\n", "TopologyFileValueInvalid", 14)]
     [InlineData("  jumpHost: [{user: a}]\n", "TopologyFileFieldMissing", 14)]
     [InlineData("  sudoMode: sudo\n", "TopologyFileValueInvalid", 13)]
-    public void A_wrong_SSH_setting_is_an_error_at_its_place(string line, string errorId, int column)
+    public void An_invalid_SSH_setting_is_refused_with_its_position(string line, string errorId, int column)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(Head + "ssh:\n" + line + Members, "f"));
 
@@ -218,7 +218,7 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void The_schema_has_the_readers_fields_and_describes_each()
+    public void The_schema_lists_and_describes_every_field_of_the_reader()
     {
         using var schema = JsonDocument.Parse(TopologyFile.Schema);
         JsonElement root = schema.RootElement;
@@ -238,7 +238,7 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void The_api_version_is_written_only_when_it_is_not_the_one_that_would_be_chosen()
+    public void The_API_version_is_written_only_if_it_is_not_the_default()
     {
         EtcdTopology chosen = TopologyRules.Validate(Samples.Page("v1.20.2")).Topology;
         EtcdTopology older = TopologyRules.Validate(Samples.Page() with { KubeadmApiVersion = "v1beta3" }).Topology;
@@ -255,7 +255,7 @@ public sealed class TopologyFileTests
     [InlineData("fieldRef: {fieldpath: status.podIP}", "TopologyFileFieldUnknown")]
     [InlineData("fieldRef: {apiVersion: v2, fieldPath: status.podIP}", "TopologyFileValueInvalid")]
     [InlineData("fieldRef: {fieldPath: ''}", "TopologyFileFieldMissing")]
-    public void A_source_of_a_value_that_a_static_pod_does_not_have_is_refused(string source, string errorId)
+    public void An_unsupported_or_invalid_valueFrom_source_is_refused(string source, string errorId)
     {
         string yaml = TopologyFile.Write(Samples.Page()) + $"extraEnvs:\n- name: A\n  valueFrom:\n    {source}\n";
 

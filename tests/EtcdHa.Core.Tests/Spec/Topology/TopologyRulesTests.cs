@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Spec.Topology;
 public sealed class TopologyRulesTests
 {
     [Fact]
-    public void The_pages_topology_with_a_token_passes_unchanged_and_without_warnings()
+    public void The_kubeadm_guide_topology_with_a_token_is_valid_unchanged_and_without_warnings()
     {
         EtcdTopology topology = Samples.Page() with { InitialClusterToken = "etcd-cluster-1" };
 
@@ -18,7 +18,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void Addresses_versions_and_paths_come_back_in_canonical_form()
+    public void Addresses_versions_and_paths_are_canonicalized()
     {
         EtcdTopology topology = Samples.Page() with
         {
@@ -65,7 +65,7 @@ public sealed class TopologyRulesTests
     [InlineData("infra0.example.com")]
     [InlineData("0")]
     [InlineData("10.0.0.6")]
-    public void A_subdomain_or_the_members_own_address_is_a_name(string name) =>
+    public void A_subdomain_or_the_member_address_is_a_valid_name(string name) =>
         Assert.Equal(name, TopologyRules.ValidateMember(new(name, "10.0.0.6")).Name);
 
     [Theory]
@@ -113,7 +113,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void A_dns_name_as_address_is_told_where_it_belongs()
+    public void A_DNS_name_given_as_an_address_is_refused_with_a_hint_about_ServerCertSan()
     {
         EtcdTopologyException error = RefusedMember(new("infra0", "etcd0.example.com"), "MemberAddressInvalid");
 
@@ -143,7 +143,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void Ports_are_in_range_and_differ()
+    public void Ports_must_be_in_range_and_distinct()
     {
         Refused(t => t with { ClientPort = 0 }, "PortInvalid");
         Refused(t => t with { PeerPort = 65536 }, "PortInvalid");
@@ -162,7 +162,7 @@ public sealed class TopologyRulesTests
     [InlineData("http://127.0.0.1:2381, http://127.0.0.1:2381,http://127.0.0.2:2381", null)]
     [InlineData("http://127.0.0.1:2379", null)]
     [InlineData("http://0.0.0.0:2381", null)]
-    public void B13_Metrics_on_a_port_that_etcd_listens_on_already_are_refused(string urls, string? errorId)
+    public void A_metrics_URL_that_conflicts_with_another_listener_is_refused(string urls, string? errorId)
     {
         EtcdTopology With(EtcdTopology topology) => topology with { ExtraArgs = [new("listen-metrics-urls", urls)] };
         if (errorId is null)
@@ -182,15 +182,15 @@ public sealed class TopologyRulesTests
     [InlineData("v1.38.0", "KubernetesVersionUnsupported")]
     [InlineData("v1.12.10", "KubernetesVersionUnsupported")]
     [InlineData("v2.36.0", "KubernetesVersionUnsupported")]
-    public void A_version_that_is_not_known_exactly_is_refused(string version, string errorId) =>
+    public void An_inexact_or_unsupported_Kubernetes_version_is_refused(string version, string errorId) =>
         Refused(t => t with { KubernetesVersion = version }, errorId);
 
     [Fact]
-    public void An_unknown_version_lists_the_known_ones() =>
+    public void The_error_for_an_unknown_version_lists_the_supported_versions() =>
         Assert.Contains("1.31, 1.32, 1.33, 1.34, 1.35, 1.36", Refused(t => t with { KubernetesVersion = "v1.99.0" }, "KubernetesVersionUnsupported").RecommendedAction, StringComparison.Ordinal);
 
     [Fact]
-    public void A_minor_newer_than_any_known_is_like_the_newest_where_its_image_is_named()
+    public void A_future_minor_version_with_an_image_tag_is_treated_like_the_newest_known_version()
     {
         Wording.Approve(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }));
         EtcdTopology known = Samples.Page("v1.37.1") with { ImageTag = "3.7.0-0" };
@@ -198,7 +198,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void A_patch_newer_than_any_compared_is_a_warning() =>
+    public void A_patch_release_newer_than_any_known_causes_a_warning() =>
         Assert.Contains(Accepted(t => t with { KubernetesVersion = "v1.36.6" }), w => w.Contains("etcd:3.6.8-0", StringComparison.Ordinal));
 
     [Theory]
@@ -207,7 +207,7 @@ public sealed class TopologyRulesTests
     [InlineData("v1.22.17", "v1beta1", "KubeadmApiVersionTooOld", "1.21", "v1beta3 or v1beta2")]
     [InlineData("v1.20.2", "v1beta4", "KubeadmApiVersionTooNew", "1.31", "v1beta2 or v1beta1")]
     [InlineData("v1.36.3", "v1", "KubeadmApiVersionUnknown", "v1beta1, v1beta2, v1beta3, v1beta4", "v1beta4 or v1beta3")]
-    public void An_api_version_that_this_kubeadm_does_not_read_is_refused_with_the_bound_and_what_to_take(
+    public void An_unsupported_API_version_is_refused_with_the_version_limit_and_the_alternatives(
         string version, string api, string errorId, string bound, string instead)
     {
         EtcdTopologyException error = Refused(t => t with { KubernetesVersion = version, KubeadmApiVersion = api }, errorId);
@@ -222,11 +222,11 @@ public sealed class TopologyRulesTests
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.31.14", "v1beta4")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void The_newest_api_version_that_kubeadm_reads_is_taken_when_none_is_given(string version, string api) =>
+    public void The_API_version_defaults_to_the_newest_that_kubeadm_reads(string version, string api) =>
         Assert.Equal(api, TopologyRules.Validate(Samples.Page(version)).Topology.KubeadmApiVersion);
 
     [Fact]
-    public void What_an_older_api_version_has_no_field_for_is_refused_and_never_left_out()
+    public void A_setting_that_an_older_API_version_does_not_support_is_refused()
     {
         Func<EtcdTopology, EtcdTopology>[] changes =
         [
@@ -249,21 +249,21 @@ public sealed class TopologyRulesTests
     [InlineData(0)]
     [InlineData(-1)]
     [InlineData(9_000_000_000)]
-    public void A_health_check_timeout_that_no_probe_could_keep_is_refused(long minutes) =>
+    public void A_health_check_timeout_that_is_out_of_range_is_refused(long minutes) =>
         Refused(t => t with { HealthCheckTimeout = TimeSpan.FromMinutes(minutes) }, "HealthCheckTimeoutInvalid");
 
     [Theory]
     [InlineData("status.podIP", "")]
     [InlineData("metadata.labels['tier']", "")]
     [InlineData("spec.nodeName", "")]
-    public void A_variable_takes_its_value_from_a_field_of_the_pod(string path, string value) =>
+    public void A_variable_with_a_supported_fieldRef_is_accepted(string path, string value) =>
         Accepted(t => t with { ExtraEnvs = [new("FROM_FIELD", value) { FieldPath = path }] });
 
     [Theory]
     [InlineData("status.phase", "")]
     [InlineData("metadata.labels", "")]
     [InlineData("status.podIP", "10.0.0.6")]
-    public void A_field_the_kubelet_does_not_look_up_and_a_second_value_are_refused(string path, string value) =>
+    public void An_unsupported_fieldRef_or_a_fieldRef_with_a_value_is_refused(string path, string value) =>
         Refused(t => t with { ExtraEnvs = [new("FROM_FIELD", value) { FieldPath = path }] }, "ExtraEnvFieldInvalid");
 
     [Theory]
@@ -286,7 +286,7 @@ public sealed class TopologyRulesTests
         Assert.DoesNotContain(Accepted(t => t with { KubernetesVersion = version, ImageTag = tag }), w => w.Contains("tag", StringComparison.Ordinal));
 
     [Fact]
-    public void A_tag_without_a_version_is_a_warning_and_an_impossible_one_is_refused()
+    public void A_tag_without_a_version_causes_a_warning_and_an_invalid_tag_or_repository_is_refused()
     {
         Assert.Contains(Accepted(t => t with { ImageTag = "latest" }), w => w.Contains("'latest'", StringComparison.Ordinal));
         Refused(t => t with { ImageTag = "3.6.8:0" }, "ImageTagInvalid");
@@ -296,7 +296,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void Directories_are_absolute_plain_and_apart()
+    public void Directories_must_be_absolute_normalized_and_must_not_overlap()
     {
         Refused(t => t with { DataDirectory = "var/lib/etcd" }, "PathNotAbsolute");
         Refused(t => t with { CertificatesDirectory = "" }, "PathNotAbsolute");
@@ -318,18 +318,18 @@ public sealed class TopologyRulesTests
     [InlineData("192.168.005.5")]
     [InlineData("")]
     [InlineData("https://a")]
-    public void A_san_kubeadm_refuses_is_refused(string san)
+    public void A_SAN_that_kubeadm_refuses_is_refused(string san)
     {
         Refused(t => t with { ServerCertSans = [san] }, "SanInvalid");
         RefusedMember(new("infra0", "10.0.0.6") { PeerCertSans = [san] }, "SanInvalid");
     }
 
     [Fact]
-    public void The_sans_of_kubeadms_golden_case_pass() =>
+    public void The_SANs_of_the_kubeadm_golden_case_are_accepted() =>
         Accepted(t => t with { ServerCertSans = ["infra0.example.com", "*.etcd.example.com", "192.168.5.5", "127.0.0.1", "localhost", "fd00::1"] });
 
     [Fact]
-    public void Validity_is_positive_whole_seconds_and_a_leafs_not_longer_than_the_cas()
+    public void Validity_must_be_positive_whole_seconds_and_a_leaf_must_not_outlast_its_CA()
     {
         Refused(t => t with { CertificateValidity = TimeSpan.Zero }, "ValidityInvalid");
         Refused(t => t with { CaCertificateValidity = TimeSpan.FromHours(-1) }, "ValidityInvalid");
@@ -340,7 +340,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void P384_needs_kubernetes_1_34()
+    public void ECDSA_P384_requires_Kubernetes_1_34()
     {
         Refused(t => t with { KubernetesVersion = "v1.33.13", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 }, "TopologyKeyAlgorithmUnsupported");
         Accepted(t => t with { KubernetesVersion = "v1.34.0", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 });
@@ -373,11 +373,11 @@ public sealed class TopologyRulesTests
     [InlineData("data-dir", "/data")]
     [InlineData("client-cert-auth", "true")]
     [InlineData("peer-key-file", "/etc/kubernetes/pki/etcd/peer.key")]
-    public void An_extra_argument_that_repeats_what_is_so_anyway_passes(string name, string value)
+    public void An_extra_argument_that_matches_the_topology_is_accepted(string name, string value)
         => Assert.Empty(Accepted(t => t with { DataDirectory = "/data", ExtraArgs = [new(name, value)] }));
 
     [Fact]
-    public void Other_extra_arguments_pass_duplicates_included()
+    public void Extra_arguments_including_duplicates_are_accepted_unless_they_conflict()
     {
         Accepted(t => t with { ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("wal-dir", "/var/lib/etcd/wal"), new("dup", "b"), new("dup", "")] });
         Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] });
@@ -392,11 +392,11 @@ public sealed class TopologyRulesTests
     [InlineData("ETCD_SNAPSHOT_COUNT", "ExtraEnvShadowed")]
     [InlineData("ETCD_FEATURE_GATES", "ExtraEnvShadowed")]
     [InlineData("ETCD_INITIAL_CLUSTER_TOKEN", "ExtraEnvShadowed")]
-    public void An_environment_variable_that_ends_etcd_is_refused(string name, string errorId) =>
+    public void An_invalid_variable_or_one_that_shadows_a_flag_is_refused(string name, string errorId) =>
         Refused(t => t with { ExtraEnvs = [new(name, "1")] }, errorId);
 
     [Fact]
-    public void Other_environment_variables_pass_each_once()
+    public void Other_environment_variables_are_accepted_unless_duplicated_or_shadowed()
     {
         Accepted(t => t with { ExtraEnvs = [new("GOMAXPROCS", "2"), new("ETCD_LOG_LEVEL", "debug")] });
         Refused(t => t with { ExtraEnvs = [new("A", "1"), new("A", "2")] }, "ExtraEnvInvalid");
@@ -414,7 +414,7 @@ public sealed class TopologyRulesTests
     [Theory]
     [InlineData("TLS1.2", 0)]
     [InlineData("TLS1.3", 1)]
-    public void Requiring_TLS_13_is_a_warning(string version, int warnings)
+    public void Requiring_TLS_1_3_causes_a_warning(string version, int warnings)
     {
         EtcdTopology topology = Samples.Page() with { InitialClusterToken = "token" };
 
@@ -423,7 +423,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void Only_leaving_the_token_out_on_purpose_is_a_warning()
+    public void An_omitted_token_causes_a_warning_unless_it_will_be_generated()
     {
         Assert.Contains(Accepted(t => t with { InitialClusterToken = null }), w => w.Contains("initial-cluster-token", StringComparison.Ordinal));
         Assert.Empty(Accepted(t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
@@ -437,14 +437,14 @@ public sealed class TopologyRulesTests
     [InlineData(5, 0)]
     [InlineData(8, 2)]
     [InlineData(9, 1)]
-    public void Sizes_that_gain_no_safety_are_a_warning(int members, int warnings) =>
+    public void A_single_member_an_even_count_or_more_than_seven_members_cause_a_warning(int members, int warnings) =>
         Assert.Equal(warnings, Accepted(t => t with { Members = [.. Enumerable.Range(1, members).Select(i => new EtcdMember($"m{i}", $"10.0.0.{i}"))] }).Count);
 
     [Fact]
-    public void No_members_is_refused() => Refused(t => t with { Members = [] }, "TopologyHasNoMembers");
+    public void A_topology_without_members_is_refused() => Refused(t => t with { Members = [] }, "TopologyHasNoMembers");
 
     [Fact]
-    public void A_timeout_that_has_passed_is_refused()
+    public void A_zero_or_negative_SSH_timeout_is_refused()
     {
         Refused(t => t with { Ssh = new() { ConnectTimeout = TimeSpan.Zero } }, "TimeoutInvalid");
         RefusedMember(new("infra0", "10.0.0.6") { SshTarget = new EtcdSshTarget("h") { ConnectTimeout = TimeSpan.FromSeconds(-1) } }, "TimeoutInvalid");
@@ -455,7 +455,7 @@ public sealed class TopologyRulesTests
     [InlineData("http://127.0.0.1")]
     [InlineData("http://127.0.0.1:2381/metrics")]
     [InlineData("127.0.0.1:2381")]
-    public void B13_A_metrics_url_that_ends_etcd_is_warned_of(string url)
+    public void A_metrics_URL_that_stops_etcd_from_starting_causes_a_warning(string url)
         => Assert.Contains(Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381," + url)] }), w => w.Contains($"'{url}'", StringComparison.Ordinal));
 
     [Theory]
@@ -465,7 +465,7 @@ public sealed class TopologyRulesTests
     [InlineData("ExtraArgInvalid", "a b", "1")]
     [InlineData("ExtraArgPathNotMounted", "wal-dir", "/fast/wal")]
     [InlineData("ExtraArgUnsupported", "enable-v2", "true")]
-    public void B12_A_members_own_argument_keeps_the_rules_of_all_and_the_error_names_the_member(string errorId, string name, string value)
+    public void An_invalid_argument_of_a_member_is_refused_with_the_member_name(string errorId, string name, string value)
     {
         EtcdTopologyException error = Refused(t => t with { Members = [t.Members[0] with { ExtraArgs = [new(name, value)] }, .. t.Members.Skip(1)] }, errorId);
 
@@ -473,7 +473,7 @@ public sealed class TopologyRulesTests
     }
 
     [Fact]
-    public void B12_A_members_own_arguments_meet_the_topologys_in_the_rules()
+    public void Member_arguments_are_validated_together_with_the_topology_settings()
     {
         Func<EtcdTopology, EtcdTopology> With(EtcdMember own) => t => t with { Members = [own, .. t.Members.Skip(1)] };
         EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
@@ -488,7 +488,7 @@ public sealed class TopologyRulesTests
     [Theory]
     [InlineData("v1.31.14", "250", "100")]
     [InlineData("v1.32.13", "100", "250")]
-    public void B19_A_duplicate_argument_causes_a_warning_with_the_ignored_value(string version, string taken, string other)
+    public void A_duplicate_argument_causes_a_warning_with_the_ignored_value(string version, string taken, string other)
     {
         EtcdTopology Twice(EtcdTopology topology) => topology with
         {
@@ -507,7 +507,7 @@ public sealed class TopologyRulesTests
     [InlineData(true, "heartbeat-interval", "250")]
     [InlineData(true, "election-timeout", "60000")]
     [InlineData(false, "heartbeat-interval", "200")]
-    public void Timers_that_end_etcd_together_are_warned_of(bool isWarned, string name, string value)
+    public void Heartbeat_and_election_timers_that_etcd_rejects_cause_a_warning(bool isWarned, string name, string value)
         => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] })
             .Any(w => w.Contains("election-timeout", StringComparison.Ordinal) && w.Contains("heartbeat-interval", StringComparison.Ordinal)));
 
@@ -526,7 +526,7 @@ public sealed class TopologyRulesTests
     [InlineData("quota-backend-bytes", "0", false)]
     [InlineData("heartbeat-interval", "fast", true)]
     [InlineData("heartbeat-interval", "100", false)]
-    public void A_number_that_etcd_would_not_live_with_is_warned_of(string name, string value, bool isWarned)
+    public void An_invalid_or_implausible_number_in_an_extra_argument_causes_a_warning(string name, string value, bool isWarned)
         => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains($"{name}={value}", StringComparison.Ordinal)));
 
     private static EtcdTopologyException RefusedMember(EtcdMember member, string errorId)

@@ -54,7 +54,7 @@ public sealed class GoDurationTests
     [InlineData("-9223372036854775808ns", -92_233_720_368_547_758)]
     [InlineData("2562047h", 92_233_692_000_000_000)]
     [InlineData("0000000000000000000000000000000000000000000000001h", 36_000_000_000)]
-    public void A_duration_is_read_as_go_reads_it(string text, long ticks)
+    public void A_duration_is_parsed_as_Go_parses_it(string text, long ticks)
     {
         Assert.True(GoDuration.TryParse(text, out TimeSpan value));
         Assert.Equal(TimeSpan.FromTicks(ticks), value);
@@ -90,17 +90,17 @@ public sealed class GoDurationTests
     [InlineData("2562048h")]
     [InlineData("3000000h")]
     [InlineData("99999999999999999999999999999999999999999999h")]
-    public void What_go_refuses_is_not_read(string text) => Assert.False(GoDuration.TryParse(text, out _));
+    public void A_duration_that_Go_rejects_is_rejected(string text) => Assert.False(GoDuration.TryParse(text, out _));
 
     [Theory]
     [InlineData(0, "0s")]
     [InlineData(315_360_000_000_000, "8760h")]
     [InlineData(54_000_000_001, "1h30m0.0000001s")]
     [InlineData(-15_000_000, "-1.5s")]
-    public void A_duration_is_written_as_a_person_would(long ticks, string text) => Assert.Equal(text, GoDuration.Format(TimeSpan.FromTicks(ticks)));
+    public void A_duration_is_formatted_without_zero_units(long ticks, string text) => Assert.Equal(text, GoDuration.Format(TimeSpan.FromTicks(ticks)));
 
     [Fact]
-    public void Every_duration_go_holds_reads_back_as_it_was()
+    public void Every_duration_in_the_range_of_Go_survives_a_round_trip()
     {
         Gen<TimeSpan> durations =
             from high in Gen.Choose(-GoDuration.Max.Days, GoDuration.Max.Days)

@@ -101,7 +101,7 @@ public sealed class GoYamlScalarTests
     }
 
     [Fact]
-    public void A_long_value_in_double_quotes_folds_too_and_guards_a_space_that_follows()
+    public void A_long_double_quoted_value_is_folded_and_a_following_space_is_escaped()
     {
         string word = new('a', 75);
 
@@ -115,7 +115,7 @@ public sealed class GoYamlScalarTests
         Assert.Equal($"|-\n      a\n      {new string('b', 90)} c d", GoYamlScalar.Format($"a\n{new string('b', 90)} c d", 6, 6));
 
     [Fact]
-    public void Any_value_reads_back_as_it_was()
+    public void Any_value_is_read_back_unchanged()
     {
         Gen<string> texts = Gen.Elements("word", new string('x', 40), " ", "  ", ": ", " #", "\n", "'", "\"", "\\", "-", "1", ".", "é", "\t", "~", "?", "%", "{")
             .ListOf().Select(string.Concat);

@@ -18,17 +18,17 @@ public sealed class PosixShellTests
     [InlineData("$(reboot)", "'$(reboot)'")]
     [InlineData("{a,b}", "'{a,b}'")]
     [InlineData("ä", "'ä'")]
-    public void A_value_becomes_one_word(string value, string word) => Assert.Equal(word, PosixShell.Quote(value));
+    public void A_value_is_quoted_as_one_word(string value, string word) => Assert.Equal(word, PosixShell.Quote(value));
 
     [Fact]
-    public void A_nul_is_refused() => Assert.Throws<ArgumentException>(() => PosixShell.Quote("a\0b"));
+    public void A_NUL_character_is_refused() => Assert.Throws<ArgumentException>(() => PosixShell.Quote("a\0b"));
 
     [Integration]
     [Theory]
     [InlineData("dash")]
     [InlineData("bash")]
     [InlineData("zsh")]
-    public void A_shell_reads_back_every_word_as_it_was(string shell)
+    public void A_real_shell_reads_back_every_quoted_word_unchanged(string shell)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/" + shell), shell + " is not installed");
         string[] values = [.. Gen.Sample(ArbMap.Default.GeneratorFor<NonNull<string>>(), 50, 200)

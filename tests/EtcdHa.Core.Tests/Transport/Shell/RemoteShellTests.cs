@@ -33,7 +33,7 @@ public sealed class RemoteShellTests
     [Integration]
     [Theory]
     [MemberData(nameof(LoginAndScriptShells))]
-    public async Task Fault32_A_script_and_its_inputs_arrive_whole_under_any_login_shell(string login, string inner, bool asRoot)
+    public async Task Fault32_A_script_and_its_inputs_arrive_unchanged_under_any_login_shell(string login, string inner, bool asRoot)
     {
         await using LocalShellTransport transport = Local(login, inner);
         byte[] secret = [.. Enumerable.Range(0, 3000).Select(i => (byte)(i * 7))];
@@ -77,7 +77,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public void The_command_lines_hold_nothing_that_a_login_shell_reads_its_own_way()
+    public void Command_lines_have_no_characters_that_login_shells_interpret_differently()
     {
         foreach (string command in Modes.Select(sudo => RemoteShellProtocol.Command(sudo, "marker")))
         {
@@ -122,7 +122,7 @@ public sealed class RemoteShellTests
 
     [Integration]
     [Fact]
-    public async Task Output_without_a_last_newline_and_binary_output_stay_as_they_are()
+    public async Task Binary_output_without_a_final_newline_is_returned_unchanged()
     {
         await using LocalShellTransport transport = new();
 
@@ -132,7 +132,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public async Task Fault32_Noise_of_login_scripts_before_and_after_is_no_output()
+    public async Task Fault32_Output_of_login_scripts_is_ignored()
     {
         FakeSshTransport transport = new((command, _) => Task.FromResult(
             FakeSshTransport.Framed(command, 0, "answer", "warning", "Welcome!\nlast login: 1 begin\n")));
@@ -143,7 +143,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public async Task Any_cut_of_the_answer_is_a_lost_connection_and_never_output()
+    public async Task A_response_that_is_cut_at_any_byte_is_reported_as_a_lost_connection()
     {
         SshExecResult? whole = null;
         int cut = 0;
@@ -210,7 +210,7 @@ public sealed class RemoteShellTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_cancelled_run_is_looked_for_by_its_marker_and_told_to_end(bool asRoot)
+    public async Task A_cancelled_script_is_stopped_by_its_marker(bool asRoot)
     {
         FakeSshTransport transport = FakeSshTransport.Stalled();
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(50));
@@ -229,7 +229,7 @@ public sealed class RemoteShellTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task What_runs_under_a_marker_is_ended_by_it_and_nothing_else(string inner)
+    public async Task The_stop_script_stops_only_processes_with_the_marker(string inner)
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", inner);
         string marker = NewMarker();
@@ -256,7 +256,7 @@ public sealed class RemoteShellTests
     // it.
     [Integration]
     [Fact]
-    public async Task The_name_of_a_marked_process_leads_to_no_other_process_group()
+    public async Task A_forged_process_name_cannot_redirect_the_stop_to_another_process_group()
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
         string marker = NewMarker();
@@ -282,7 +282,7 @@ public sealed class RemoteShellTests
     [Theory]
     [InlineData("trap : TERM; while :; do sleep 0.1; done", true)]
     [InlineData("trap '' TERM; sleep 600; true", false)]
-    public async Task What_does_not_end_is_killed_unless_it_is_in_the_part_that_must_not_stop_half_way(string script, bool isKilled)
+    public async Task A_script_that_survives_SIGTERM_is_killed_unless_it_is_in_a_critical_section(string script, bool isKilled)
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
         string marker = NewMarker();
@@ -325,7 +325,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public async Task Cancelling_is_no_timeout()
+    public async Task Cancellation_is_not_reported_as_a_timeout()
     {
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(50));
 
@@ -344,7 +344,7 @@ public sealed class RemoteShellTests
     [InlineData("Sorry, user ubuntu is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
     [InlineData("sudo: unable to resolve host infra0: Name or service not known\nsudo: a password is required", "SudoPasswordRequired")]
     [InlineData("sudo: /etc/sudo.conf is owned by uid 1000, should be 0\nsudo: no valid sudoers sources found, quitting", "SudoFailed")]
-    public async Task What_sudo_refuses_is_told_apart_before_anything_ran(string said, string errorId)
+    public async Task Each_sudo_refusal_has_its_own_error_ID_and_the_script_does_not_run(string said, string errorId)
     {
         await using LocalShellTransport transport = new();
         transport.Install("sudo", $"cat >&2 <<'EOF'\nWelcome!\n{said}\nEOF\nexit 1");
@@ -363,7 +363,7 @@ public sealed class RemoteShellTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_host_without_sudo_is_told_so(string inner)
+    public async Task A_missing_sudo_is_reported(string inner)
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", inner);
         transport.Remove("sudo");
@@ -392,7 +392,7 @@ public sealed class RemoteShellTests
     // Simulates log_input and log_output in sudoers. The lab's SudoTests use the real sudo.
     [Integration]
     [Fact]
-    public async Task B31_a_sudo_that_records_its_input_and_output_sees_neither_what_a_script_reads_nor_what_it_writes()
+    public async Task Sudo_IO_logging_records_neither_the_input_nor_the_output_of_a_script()
     {
         await using LocalShellTransport transport = new();
         transport.Install("sudo", """
@@ -410,7 +410,7 @@ public sealed class RemoteShellTests
 
     [Integration]
     [Fact]
-    public async Task A_host_without_base64_is_told_so()
+    public async Task A_missing_base64_is_reported()
     {
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
         transport.OnlyBin = true;
@@ -424,7 +424,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public async Task B28_A_login_shell_that_runs_nothing_is_told_with_what_it_said()
+    public async Task A_login_shell_that_runs_no_commands_is_reported_with_its_message()
     {
         FakeSshTransport transport = new((_, _) => Task.FromResult(
             new SshExecResult(1, null, Encoding.ASCII.GetBytes("This account is currently not available.\n"), ReadOnlyMemory<byte>.Empty)));
@@ -437,7 +437,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public void A_script_in_a_message_is_its_step_only() =>
+    public void ToString_of_a_script_shows_only_its_step_name() =>
         Assert.Equal("copy", new RemoteScript("copy", "echo s3cret") { Inputs = [new byte[] { 1 }] }.ToString());
 
     // These processes run directly on this machine, so the marker must be unique across test runs.

@@ -46,7 +46,7 @@ public sealed class RemoteSudoTests
     [Integration]
     [Theory]
     [MemberData(nameof(LoginAndScriptShells))]
-    public async Task The_right_password_is_read_by_sudo_and_the_script_gets_its_input(string login, string inner)
+    public async Task The_correct_password_is_read_by_sudo_and_the_script_gets_its_input(string login, string inner)
     {
         await using LocalShellTransport transport = Host(Sudo, login, inner);
 
@@ -71,7 +71,7 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/busybox", "Sorry, try again.")]
     [InlineData("/usr/bin/dash", "Your mind just hasn't been the same since the electro-shock, has it?")]
     [InlineData("/usr/bin/dash", "sudo: Authentication failed, try again.")]
-    public async Task Fault06_a_wrong_password_is_tried_once_and_nothing_runs(string inner, string says)
+    public async Task Fault06_A_wrong_password_is_tried_once_and_nothing_runs(string inner, string says)
     {
         await using LocalShellTransport transport = Host(Sudo.Replace("Sorry, try again.", says.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal), "/usr/bin/dash", inner);
         await File.WriteAllTextAsync(Path.Combine(transport.Home, "password"), "another", TestContext.Current.CancellationToken);
@@ -91,7 +91,7 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_sudo_that_asks_for_nothing_leaves_the_password_unread_and_unseen(string inner)
+    public async Task The_script_never_sees_the_password_if_sudo_does_not_prompt(string inner)
     {
         await using LocalShellTransport transport = Host("while :; do case $1 in -k | -S) shift ;; *) break ;; esac; done; exec \"$@\" 3<&- 4<&- 5<&- 6<&-", "/usr/bin/dash", inner);
 
@@ -115,7 +115,7 @@ public sealed class RemoteSudoTests
 
     [Integration]
     [Fact]
-    public async Task While_sudo_checks_the_password_no_process_shows_it()
+    public async Task The_password_is_in_no_command_line_or_environment_while_sudo_runs()
     {
         await using LocalShellTransport transport = Host(
             Sudo.Replace("for try in", "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ > \"$HOME/processes\" 2>/dev/null; for try in", StringComparison.Ordinal), "/usr/bin/dash", "/usr/bin/dash");
@@ -139,7 +139,7 @@ public sealed class RemoteSudoTests
     [InlineData("The account is locked due to 3 failed logins.\nSorry, try again.", "SudoAccountRejected")]
     [InlineData("sudo: sorry, you must have a tty to run sudo", "SudoTerminalRequired")]
     [InlineData("sudo: PAM error: System error", "SudoFailed")]
-    public async Task What_sudo_refuses_after_the_password_is_told_apart(string said, string errorId)
+    public async Task Each_sudo_refusal_after_the_password_has_its_own_error_ID(string said, string errorId)
     {
         await using LocalShellTransport transport = Host(
             $"printf %s \"$SUDO_PROMPT\" >&2; read -r line; cat >&2 <<'EOF'\nYour password will expire in 3 days.\n{said}\nEOF\nexit 1", "/usr/bin/dash", "/usr/bin/dash");
@@ -168,7 +168,7 @@ public sealed class RemoteSudoTests
     [Theory]
     [InlineData(EtcdSudoMode.NonInteractive, "SudoPasswordRequired")]
     [InlineData(EtcdSudoMode.None, "SudoDisabled")]
-    public async Task Modes_that_give_no_password_give_none(EtcdSudoMode mode, string errorId)
+    public async Task The_NonInteractive_and_None_modes_never_send_the_password(EtcdSudoMode mode, string errorId)
     {
         await using LocalShellTransport transport = Host(Sudo, "/usr/bin/dash", "/usr/bin/dash");
 
@@ -203,7 +203,7 @@ public sealed class RemoteSudoTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_password_that_was_not_right_yet_is_not_tried_again_to_stop_a_script(bool isProven)
+    public async Task The_password_is_sent_to_stop_a_script_only_if_sudo_has_accepted_it_before(bool isProven)
     {
         bool stall = false;
         FakeSshTransport transport = new(async (command, token) =>

@@ -12,7 +12,7 @@ public sealed class RootShellTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task Scripts_share_a_shell_and_nothing_else() => WithShellAsync(async shell =>
+    public Task Scripts_share_a_shell_but_no_variables_directory_or_umask() => WithShellAsync(async shell =>
     {
         HashSet<string> shells = [];
         for (int i = 0; i < 10; i++)
@@ -29,7 +29,7 @@ public sealed class RootShellTests
     });
 
     [Fact]
-    public Task Inputs_that_are_left_unread_are_neither_run_nor_given_to_the_next() => WithShellAsync(async shell =>
+    public Task Unread_inputs_are_neither_executed_nor_passed_to_the_next_script() => WithShellAsync(async shell =>
     {
         ReadOnlyMemory<byte>[] inputs = ["one"u8.ToArray(), "exit 7"u8.ToArray(), "exit 7"u8.ToArray(), default, new byte[100_000]];
 
@@ -38,7 +38,7 @@ public sealed class RootShellTests
     });
 
     [Fact]
-    public Task An_idle_shell_ends_and_the_next_script_gets_another() => WithShellAsync(async shell =>
+    public Task An_idle_shell_exits_and_the_next_script_starts_a_new_one() => WithShellAsync(async shell =>
     {
         await RequireGoneAsync(await RunAsync(shell, "echo $PPID"));
 
@@ -56,7 +56,7 @@ public sealed class RootShellTests
     });
 
     [Fact]
-    public Task A_later_script_that_is_stopped_ends_on_the_host() => WithShellAsync(async shell =>
+    public Task Cancelling_a_later_script_stops_its_processes_on_the_host() => WithShellAsync(async shell =>
     {
         string file = await RunAsync(shell, "mktemp");
         using CancellationTokenSource stop = new();
@@ -70,7 +70,7 @@ public sealed class RootShellTests
     });
 
     [Fact]
-    public Task A_shell_that_is_never_idle_does_not_keep_the_only_session() => WithShellAsync(
+    public Task A_busy_shell_does_not_monopolize_the_only_SSH_session() => WithShellAsync(
         async shell =>
         {
             await RunAsync(shell, ":");
@@ -89,7 +89,7 @@ public sealed class RootShellTests
     [InlineData("2>/dev/null")]
     [InlineData("2>&1")]
     [InlineData("| tac | tac")]
-    public Task A_host_that_drops_merges_or_holds_back_a_stream_is_answered_all_the_same(string wrapper) => WithShellAsync(
+    public Task Scripts_work_on_a_host_that_drops_merges_or_buffers_an_output_stream(string wrapper) => WithShellAsync(
         async shell =>
         {
             for (int i = 0; i < 3; i++)
@@ -100,7 +100,7 @@ public sealed class RootShellTests
         $"ForceCommand sh -c \"$SSH_ORIGINAL_COMMAND\" {wrapper}");
 
     [Fact]
-    public async Task A_shell_takes_no_script_after_five_seconds_whoever_sends_it()
+    public async Task A_shell_accepts_no_further_script_after_five_seconds()
     {
         await using LocalShellTransport host = new();
         byte[] lines =
@@ -115,12 +115,12 @@ public sealed class RootShellTests
     }
 
     [Fact]
-    public Task No_shell_waits_behind_a_password() => WithShellAsync(
+    public Task A_shell_is_not_kept_open_if_sudo_uses_a_password() => WithShellAsync(
         async shell => Assert.Equal("", await RunAsync(shell, "timeout 20 cat <&3")),
         sudo: new(EtcdSudoMode.Auto, new System.Net.NetworkCredential("", "secret").SecurePassword));
 
     [Fact]
-    public async Task A_turn_ends_when_both_streams_have_said_the_last_word_however_it_is_cut()
+    public async Task A_turn_ends_when_both_streams_have_sent_the_end_marker_even_in_pieces()
     {
         SshDialogue dialogue = new();
         Task answered = dialogue.Send(default, "over"u8.ToArray())!;

@@ -12,7 +12,7 @@ public sealed class ShellScriptTests
 
     [Theory]
     [MemberData(nameof(Scripts))]
-    public void Only_the_header_is_left_out_of_what_a_host_gets(string name)
+    public void Loading_a_script_removes_only_its_header_comment(string name)
     {
         string file = Read(name), script = ShellScript.Load(name);
 
@@ -23,7 +23,7 @@ public sealed class ShellScriptTests
     [Theory]
     [Integration]
     [MemberData(nameof(Scripts))]
-    public void ShellCheck_has_no_warning(string name)
+    public void ShellCheck_reports_no_warnings(string name)
     {
         Assert.SkipUnless(File.Exists(ShellCheck), "ShellCheck is not installed.");
 

@@ -18,13 +18,13 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     [InlineData("'copied.db', 'good.db', 'text.db' | Test-EtcdSnapshot")]
     [InlineData("Test-EtcdSnapshot -LiteralPath copied.db, good.db, text.db")]
     [InlineData("Test-EtcdSnapshot *.db | Test-EtcdSnapshot")]
-    public void Each_file_is_a_row_that_says_what_it_is_worth(string script)
+    public void Each_file_gives_one_result_with_its_integrity(string script)
         => Assert.Equal(
             [("copied.db", EtcdSnapshotIntegrity.NoChecksum), ("good.db", EtcdSnapshotIntegrity.Verified), ("text.db", EtcdSnapshotIntegrity.Invalid)],
             All<EtcdSnapshot>(script).Select(s => (Path.GetFileName(s.Path), s.Integrity)).Order());
 
     [Fact]
-    public void Quiet_is_true_only_when_all_are_verified()
+    public void Quiet_is_true_only_if_all_snapshots_are_verified()
     {
         Assert.True(One<bool>("Test-EtcdSnapshot good.db -Quiet"));
         Assert.False(One<bool>("Test-EtcdSnapshot good.db, copied.db -Quiet"));
@@ -32,14 +32,14 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     }
 
     [Fact]
-    public void Boot_needs_a_cluster_and_one_of_its_members()
+    public void Boot_requires_a_topology_and_one_of_its_members()
     {
         Refusal("Test-EtcdSnapshot good.db -Boot", "BootRequiresTopology", "TestEtcdSnapshot");
         Refusal($"Test-EtcdSnapshot good.db -Boot -Topology ({Topology}) -Member infra7", "MemberNotFound", "TestEtcdSnapshot");
     }
 
     [Fact]
-    public void A_file_that_cannot_be_read_is_an_error_and_the_others_are_told()
+    public void An_unreadable_file_is_an_error_and_the_other_files_are_still_checked()
     {
         Directory.CreateDirectory(Folder["folder.db"]);
         Refusal("Test-EtcdSnapshot folder.db", "SnapshotUnreadable", "TestEtcdSnapshot");

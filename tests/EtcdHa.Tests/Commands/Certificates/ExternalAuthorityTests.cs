@@ -4,10 +4,10 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Tests.Commands;
 
 /// <summary>An external CA. A second staging folder plays the CA, and issues certificates for the keys of the first folder.</summary>
-public sealed class ExternalAuthorityTests : CommandTest
+public sealed class ExternalCaCommandTests : CommandTest
 {
     [Fact]
-    public void Requests_come_one_a_certificate_and_a_second_run_changes_nothing()
+    public void One_request_is_created_per_certificate_and_a_second_run_changes_nothing()
     {
         EtcdCertificateRequest[] requests = All<EtcdCertificateRequest>("($topology = " + Topology + ") | New-EtcdCertificateRequest -StagingPath ./mine");
         IReadOnlyList<string> before = Folder.Tree();
@@ -18,7 +18,7 @@ public sealed class ExternalAuthorityTests : CommandTest
     }
 
     [Fact]
-    public void An_invalid_request_is_an_error_and_is_recreated_by_force()
+    public void An_invalid_request_is_an_error_and_Reissue_recreates_it()
     {
         Run("$topology = " + Topology + "; $null = $topology | New-EtcdCertificateRequest");
         Folder.Write("etcd-staging/infra1/pki/etcd/peer.csr", "x");
@@ -32,7 +32,7 @@ public sealed class ExternalAuthorityTests : CommandTest
     [InlineData("$files | Import-EtcdCertificate -Topology $topology -StagingPath ./mine")]
     [InlineData("$requests | Import-EtcdCertificate -LiteralPath $files.PSPath")]
     [InlineData("$ca | Import-EtcdCertificate -Topology $topology -Path ./signed/infra0*, ./signed/infra[12]*")]
-    public void What_was_signed_becomes_the_members_sets_which_go_on_to_the_hosts(string import)
+    public void Signed_certificates_are_imported_as_sets_that_pipe_into_Copy_EtcdMemberFiles(string import)
     {
         Sign();
         EtcdCertificateSet[] sets = All<EtcdCertificateSet>("($sets = " + import + ")");
@@ -59,7 +59,7 @@ public sealed class ExternalAuthorityTests : CommandTest
     }
 
     [Fact]
-    public void A_file_that_is_refused_is_its_own_error_and_the_others_are_taken()
+    public void A_refused_file_is_an_error_and_the_other_files_are_imported()
     {
         Sign();
         File.Copy(Folder["theirs/pki/etcd/ca.crt"], Folder["signed/infra0-etcd-peer.pem"], overwrite: true);
@@ -70,7 +70,7 @@ public sealed class ExternalAuthorityTests : CommandTest
     }
 
     [Fact]
-    public void A_path_that_is_not_there_is_an_error()
+    public void A_missing_path_is_an_error()
     {
         Sign();
         Refusal("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./absent.crt", "PathNotFound", "ImportEtcdCertificate");

@@ -14,7 +14,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
         """;
 
     [Fact]
-    public void Without_one_host_and_member_that_answers_there_are_still_rows_and_an_error_a_host()
+    public void Unreachable_hosts_give_one_error_each_and_the_certificates_are_still_listed()
     {
         ScriptResult result = Session.Invoke(Dead + "$topology | Get-EtcdCertificate");
         Assert.Equal(2, result.Errors.Count);
@@ -29,7 +29,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
     }
 
     [Fact]
-    public void What_is_not_known_is_neither_filtered_out_nor_counted_as_right()
+    public void Unknown_certificates_pass_the_expiry_filters_and_make_Quiet_false()
     {
         ScriptResult result = Session.Invoke(Dead + """
             $all = $topology | Get-EtcdCertificate -ErrorAction Ignore
@@ -42,7 +42,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
     }
 
     [Fact]
-    public void A_staging_folder_that_is_not_there_is_refused_by_name()
+    public void A_missing_staging_folder_is_refused_by_name()
     {
         ErrorRecord error = Refusal($"{Topology} | Get-EtcdCertificate -StagingPath ./mistyped", "PathNotFound", "GetEtcdCertificate");
         Assert.Equal("./mistyped", error.TargetObject);

@@ -12,7 +12,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     private const string StageForRoot = "$PSDefaultParameterValues['New-EtcdTopology:SshUser'] = 'root'; " + Stage;
 
     [Fact]
-    public void Each_host_is_in_the_plan_once_and_nothing_is_connected_to()
+    public void WhatIf_lists_each_host_once_and_writes_nothing()
     {
         Run(StageForRoot);
         IReadOnlyList<string> before = Folder.Tree();
@@ -23,7 +23,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     }
 
     [Fact]
-    public void Results_of_a_step_are_one_cluster_and_the_first_members_certificate_is_taken()
+    public void Piped_member_results_give_one_plan_that_uses_the_certificate_of_the_first_member()
     {
         Run(StageForRoot + "$topology | New-EtcdCertificateSet | Copy-EtcdClientFiles -ComputerName 192.0.2.10 -WhatIf");
         Wording.Approve(Assert.Single(Session.Host.Lines));
@@ -32,7 +32,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     [Theory]
     [InlineData(null, "StagingFileMissing", "apiserver-etcd-client.key")]
     [InlineData("etcd/peer.key", "ClientFilesInvalid", "apiserver-etcd-client.crt")]
-    public void Files_that_would_not_work_are_refused_once_and_before_a_host_is_reached(string? key, string errorId, string named)
+    public void Missing_or_invalid_client_files_are_refused_before_any_host_is_contacted(string? key, string errorId, string named)
     {
         Run(Stage);
         string path = Folder["etcd-staging/infra0/pki/apiserver-etcd-client.key"];
@@ -50,15 +50,15 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     [Theory]
     [InlineData("etc/pki")]
     [InlineData("/")]
-    public void A_certificates_directory_that_is_not_from_the_root_is_refused(string directory) =>
+    public void A_certificates_directory_that_is_relative_or_the_root_is_refused(string directory) =>
         Refusal(Stage + $"$topology | Copy-EtcdClientFiles -SshTarget 192.0.2.10 -CertificatesDirectory '{directory}'", "HostPathInvalid", "CopyEtcdClientFiles");
 
     [Fact]
-    public void A_client_of_the_staging_folder_and_a_certificate_file_contradict_each_other() =>
+    public void Client_and_CertificatePath_together_are_refused() =>
         Refusal(Stage + "$topology | Test-EtcdClusterHealth -Client ApiServer -CertificatePath ./x.crt -KeyPath ./x.key", "ClientParameterConflict", "TestEtcdClusterHealth");
 
     [Fact]
-    public void As_the_API_servers_client_its_own_certificate_is_needed()
+    public void Client_ApiServer_requires_the_API_server_client_certificate()
     {
         Run(Stage);
         File.Delete(Folder["etcd-staging/infra0/pki/apiserver-etcd-client.key"]);
@@ -67,7 +67,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     }
 
     [Fact]
-    public void From_a_host_that_cannot_be_reached_every_row_says_so_in_the_time_given()
+    public void A_From_host_that_does_not_answer_gives_a_timeout_for_every_endpoint()
     {
         Run(Stage);
         string silent = One<string>("$listener = [System.Net.Sockets.TcpListener]::new([ipaddress]::Loopback, 0); $listener.Start(); \"127.0.0.1:$($listener.LocalEndpoint.Port)\"");

@@ -18,7 +18,7 @@ public sealed class BadInputTests : CommandTest
     [InlineData("infra0 infra0.example.com", "MemberAddressInvalid", "infra0.example.com")]
     [InlineData("infra0 10.0.0.6 -ClientPort 70000", "PortInvalid", "70000")]
     [InlineData("infra0 10.0.0.6 -ServerCertSan 'not a name'", "SanInvalid", "not a name")]
-    public void A_member_that_kubeadm_or_etcd_would_refuse_is_refused_at_once(string arguments, string errorId, string named) =>
+    public void An_invalid_member_is_refused(string arguments, string errorId, string named) =>
         Expect($"New-EtcdMember {arguments}", errorId, "NewEtcdMember", named);
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class BadInputTests : CommandTest
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArg name=x", "ExtraArgConflict", "name")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-IdentityFile Env:/x", "PathNotFileSystem", "Env:/x")]
     [InlineData("@()", "", "TopologyHasNoMembers", "")]
-    public void Fault28_A_cluster_that_cannot_work_is_refused_before_anything_is_made(string members, string arguments, string errorId, string named) =>
+    public void Fault28_An_invalid_topology_is_refused_before_anything_is_written(string members, string arguments, string errorId, string named) =>
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
 
     [Theory]
@@ -55,12 +55,12 @@ public sealed class BadInputTests : CommandTest
 
     [Theory]
     [InlineData("Uninstall-EtcdMember", "MemberRequired", "UninstallEtcdMember", "infra0")]
-    public void A_removal_that_does_not_say_what_it_means_is_refused_before_a_host_is_connected_to(string command, string errorId, string cmdlet, string named) =>
+    public void A_removal_without_a_member_is_refused_before_any_host_is_contacted(string command, string errorId, string cmdlet, string named) =>
         Expect(
             $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
 
     [Fact]
-    public void Fault57_Two_members_are_not_moved_by_one_command() => Expect(
+    public void Fault57_Changing_the_address_of_two_members_in_one_command_is_refused() => Expect(
         "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
         "SingleMemberRequired", "SetEtcdMember", "infra0, infra1");
 
@@ -77,7 +77,7 @@ public sealed class BadInputTests : CommandTest
         => Assert.Contains("-KubernetesVersion", Assert.Single(Run("New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8").Warnings), StringComparison.Ordinal);
 
     [Fact]
-    public void A_bad_parameter_of_New_ends_the_script_under_Stop_and_is_caught_by_type()
+    public void An_invalid_member_can_be_caught_by_exception_type_with_ErrorAction_Stop()
     {
         string caught = One<string>(
             """
@@ -88,7 +88,7 @@ public sealed class BadInputTests : CommandTest
     }
 
     [Fact]
-    public void A_bad_file_lets_the_script_go_on_unless_it_asked_to_stop()
+    public void An_invalid_topology_file_stops_the_script_only_with_ErrorAction_Stop()
     {
         Folder.Write("etcd.yaml", "members: []\n");
         Assert.Equal("after", Assert.Single(Session.Invoke("Import-EtcdTopology ./etcd.yaml; 'after'").As<string>()));
@@ -106,14 +106,14 @@ public sealed class BadInputTests : CommandTest
     }
 
     [Fact]
-    public void Fault13_A_CA_that_is_not_valid_any_more_is_refused()
+    public void Fault13_An_expired_CA_is_refused()
     {
         Make(isCa: true, DateTimeOffset.UtcNow.AddMinutes(-1));
         Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
     }
 
     [Fact]
-    public void A_key_that_is_another_certificates_is_refused()
+    public void A_key_that_does_not_match_the_CA_certificate_is_refused()
     {
         Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -124,14 +124,14 @@ public sealed class BadInputTests : CommandTest
     [Theory]
     [InlineData("./nothing.crt", "CertificateFileUnreadable", "nothing.crt")]
     [InlineData("./text.crt", "CertificateUnreadable", "text.crt")]
-    public void A_file_that_is_no_certificate_is_refused(string path, string errorId, string named)
+    public void A_missing_or_unreadable_certificate_file_is_refused(string path, string errorId, string named)
     {
         Folder.Write("text.crt", "hello");
         Expect($"Import-EtcdCertificateAuthority {path}", errorId, "ImportEtcdCertificateAuthority", named);
     }
 
     [Fact]
-    public void Another_authority_than_the_staging_folders_is_refused_without_ReplaceCa()
+    public void A_CA_that_differs_from_the_staged_CA_is_refused_without_ReplaceCa()
     {
         Run(Stage);
         Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
@@ -151,24 +151,24 @@ public sealed class BadInputTests : CommandTest
     }
 
     [Fact]
-    public void A_staging_folder_that_holds_something_else_is_refused_before_a_cluster_to_import_is_looked_for()
+    public void An_import_into_a_staging_folder_that_is_not_empty_is_refused()
     {
         Folder.Write("etcd-staging/notes.txt", "");
         Expect("Import-EtcdCluster ubuntu@192.0.2.6", "StagingFolderNotEmpty", "ImportEtcdCluster", Folder["etcd-staging"]);
     }
 
     [Fact]
-    public void A_staging_folder_that_is_no_file_system_path_is_refused() =>
+    public void A_staging_path_outside_the_file_system_is_refused() =>
         Expect($"{Topology} | New-EtcdKubeadmConfig -StagingPath Env:/x", "PathNotFileSystem", "NewEtcdKubeadmConfig", "Env:/x");
 
     [Fact]
-    public void Certificates_that_the_health_check_needs_and_nobody_made_are_named() =>
+    public void The_health_check_names_the_missing_client_certificate_file() =>
         Expect($"{Topology} | Test-EtcdClusterHealth", "ClientCertificateMissing", "TestEtcdClusterHealth", Folder["etcd-staging/pki/etcd/ca.crt"]);
 
     [Theory]
     [InlineData("Test-EtcdClusterHealth -CaPath Env:/x", "PathNotFileSystem", "TestEtcdClusterHealth")]
     [InlineData("Export-EtcdTopology Env:/x", "PathNotFileSystem", "ExportEtcdTopology")]
-    public void A_path_that_is_not_the_file_systems_is_refused(string step, string errorId, string command) =>
+    public void A_path_outside_the_file_system_is_refused(string step, string errorId, string command) =>
         Expect($"{Topology} | {step}", errorId, command, "Env:/x");
 
     private ErrorRecord Expect(string script, string errorId, string command, string named)

@@ -8,7 +8,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class ListTests
 {
     [Fact]
-    public void A_member_is_reached_by_its_index()
+    public void A_member_can_be_accessed_by_index()
     {
         using var session = new PowerShellSession();
         Assert.Equal("b", session.Invoke("""

@@ -10,7 +10,7 @@ public sealed class NonInteractiveTests : CommandTest
     [InlineData("Export-EtcdTopology ./etcd.yaml -Confirm")]
     [InlineData("Backup-EtcdCluster ./backups -Confirm")]
     [InlineData("Install-EtcdImage -Confirm")]
-    public void A_confirmation_that_cannot_be_asked_names_the_switch_that_skips_it(string call)
+    public void A_confirmation_in_a_noninteractive_session_fails_and_names_the_Confirm_switch(string call)
     {
         PwshResult result = Pwsh.Run(
             "-NonInteractive",

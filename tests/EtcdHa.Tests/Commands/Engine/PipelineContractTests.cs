@@ -73,7 +73,7 @@ public sealed class PipelineContractTests : CommandTest
 
     [Theory]
     [MemberData(nameof(Results))]
-    public void The_result_of_every_step_pipes_into_every_cmdlet_of_the_procedure(string type)
+    public void The_result_of_every_step_pipes_into_every_cmdlet_of_the_guide(string type)
     {
         Session.Runspace.SessionStateProxy.SetVariable("result", Result(type, _topology.Members[1], Folder["elsewhere"]));
         Assert.All(ShouldProcessSteps, step =>
@@ -87,7 +87,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void Client_files_of_a_control_plane_bind_the_topology_and_mean_all_members()
+    public void A_client_files_result_binds_the_topology_and_selects_all_members()
     {
         Session.Runspace.SessionStateProxy.SetVariable("result", new EtcdClientFiles
         {
@@ -109,7 +109,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void A_plan_binds_the_topology_and_means_all_members()
+    public void A_plan_binds_the_topology_and_selects_all_members()
     {
         var plan = new EtcdPlan { Topology = _topology, StagingPath = Folder["elsewhere"], CreatedAt = default, Hosts = [], Steps = [], KeepsQuorum = true };
         Session.Runspace.SessionStateProxy.SetVariable("result", plan);
@@ -119,7 +119,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void The_authority_binds_the_topology_and_means_all_members()
+    public void A_CA_result_binds_the_topology_and_selects_all_members()
     {
         MemberWork[] work = All<MemberWork>("$topology | New-EtcdCertificateAuthority -StagingPath ./s | Test-MemberWork");
         Assert.Equal(_topology.Members, work.Select(w => w.Member));
@@ -127,7 +127,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void A_step_before_the_staging_folder_is_made_pipes_into_the_one_that_makes_it()
+    public void A_piped_result_keeps_its_staging_path_when_the_location_changes()
     {
         // Install-EtcdKubeletService runs before the staging folder exists, and a script's $PWD may change before the next step.
         Session.Runspace.SessionStateProxy.SetVariable("result", Result(nameof(EtcdKubeletService), _topology.Members[0], Folder["etcd-staging"]));
@@ -137,7 +137,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void A_topology_kept_in_a_variable_is_used_again_and_again()
+    public void A_topology_variable_can_be_reused()
     {
         Run("$null = $topology | New-EtcdKubeadmConfig; $null = $topology | New-EtcdCertificateAuthority");
         Assert.Equal(3, Run("$topology | New-EtcdCertificateSet").Output.Count);
@@ -149,11 +149,11 @@ public sealed class PipelineContractTests : CommandTest
     [InlineData("INFRA1", "infra1")]
     [InlineData("infra[02]", "infra0,infra2")]
     [InlineData("*2,infra0,infra*0", "infra0,infra2")]
-    public void Members_are_chosen_by_name_and_wildcard_in_the_topologys_order(string chosen, string expected) =>
+    public void Members_are_selected_by_name_or_wildcard_in_topology_order(string chosen, string expected) =>
         Assert.Equal(expected, string.Join(',', All<MemberWork>($"$topology | Test-MemberWork -Member {chosen}").Select(w => w.Member)));
 
     [Fact]
-    public void An_unknown_member_is_refused_by_name_and_the_members_there_are_named()
+    public void An_unknown_member_is_refused_and_the_error_lists_the_known_members()
     {
         ErrorRecord error = Refusal("$topology | New-EtcdKubeadmConfig -Member infra0,web1", "MemberNotFound", "NewEtcdKubeadmConfig");
         Assert.Contains("'web1'", error.ErrorDetails.Message, StringComparison.Ordinal);
@@ -163,28 +163,28 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void A_member_that_several_records_name_is_worked_on_once()
+    public void A_member_that_is_piped_in_several_times_is_processed_once()
     {
         Session.Runspace.SessionStateProxy.SetVariable("row", Result(nameof(EtcdFileCheck), _topology.Members[1], Folder["etcd-staging"]));
         Assert.Equal(["infra1", "infra0", "infra2"], All<MemberWork>("$row, $row, $topology | Test-MemberWork").Select(w => w.Member.Name));
     }
 
     [Fact]
-    public void A_topology_read_twice_is_one()
+    public void A_topology_that_is_imported_twice_counts_as_one_cluster()
     {
         Run("$topology | Export-EtcdTopology ./etcd.yaml");
         Assert.Equal(3, Run("Import-EtcdTopology ./etcd.yaml, ./etcd.yaml | Test-MemberWork").Output.Count);
     }
 
     [Fact]
-    public void What_is_done_once_a_cluster_is_asked_about_once()
+    public void A_topology_that_is_piped_in_twice_gives_one_WhatIf_message()
     {
         Run("$topology, $topology | New-EtcdCertificateAuthority -WhatIf");
         Assert.Single(Session.Host.Lines);
     }
 
     [Fact]
-    public void Two_clusters_may_go_through_a_step_together_but_not_into_one_staging_folder()
+    public void Two_clusters_can_share_a_pipeline_but_not_a_staging_folder()
     {
         const string other = "(New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology)";
         Assert.Equal(4, Run($"$topology, {other} | Test-MemberWork").Output.Count);
@@ -193,7 +193,7 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     [Fact]
-    public void Results_of_two_clusters_that_come_mixed_keep_their_own_topology()
+    public void Interleaved_results_of_two_clusters_keep_their_own_topology()
     {
         Run("$other = 0..2 | ForEach-Object { New-EtcdMember \"etcd$_\" \"10.0.1.$_\" } | New-EtcdTopology");
         Run("$mixed = 0..2 | ForEach-Object { $topology | New-EtcdKubeadmConfig -StagingPath a -Member infra$_; $other | New-EtcdKubeadmConfig -StagingPath b -Member etcd$_ }");

@@ -35,11 +35,11 @@ public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkC
         """;
 
     [Fact]
-    public void Each_is_worked_on_with_its_own_members()
+    public void Each_cluster_is_processed_with_its_own_members()
         => Assert.Equal(["one0,one2", "two0,two2", "True"], Run(Two + "$one, $two | Test-ClusterWork -Member *[02]").Output.Select(o => o.ToString()));
 
     [Fact]
-    public void The_error_of_one_does_not_end_the_others()
+    public void An_error_in_one_cluster_does_not_stop_the_others()
     {
         ScriptResult result = Session.Invoke(Two + "$one, (New-EtcdMember broken 192.0.2.9 | New-EtcdTopology), $two | Test-ClusterWork");
 
@@ -50,7 +50,7 @@ public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkC
     [Theory]
     [InlineData("Compare-EtcdCluster -SkipMembership -Quiet")]
     [InlineData("Uninstall-EtcdCluster -Confirm:$false")]
-    public void No_cluster_is_passed_over(string command)
+    public void Every_unreachable_cluster_reports_its_own_error(string command)
     {
         ScriptResult result = Session.Invoke(Two + "$one, $two | " + command);
 

@@ -7,7 +7,7 @@ public sealed class StopAndSecretsTests : CommandTest
 {
     [Integration]
     [Fact]
-    public void Ctrl_C_while_keys_are_made_does_not_wait_for_them_and_leaves_no_half_state()
+    public void Ctrl_C_during_key_generation_returns_at_once_and_leaves_no_partial_certificate_set()
     {
         Run($"$null = {Topology} | New-EtcdCertificateAuthority");
         Run("$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm RSA-3072");
@@ -27,7 +27,7 @@ public sealed class StopAndSecretsTests : CommandTest
     }
 
     [Fact]
-    public void No_key_is_in_any_stream()
+    public void No_private_key_appears_in_any_stream()
     {
         Run("$VerbosePreference = 'Continue'; $DebugPreference = 'Continue'; $InformationPreference = 'Continue'");
         string[] scripts =

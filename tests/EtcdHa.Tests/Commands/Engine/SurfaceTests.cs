@@ -96,7 +96,7 @@ public sealed class SurfaceTests : CommandTest
     }
 
     [Fact]
-    public void A_mistyped_topology_path_is_reported_as_such() => Assert.IsType<EtcdTopologyException>(
+    public void A_mistyped_topology_path_is_a_topology_error() => Assert.IsType<EtcdTopologyException>(
         Assert.Single(Session.Invoke("Backup-EtcdCluster ./etdc.yaml ./backups").Errors).Exception);
 
     [Theory]

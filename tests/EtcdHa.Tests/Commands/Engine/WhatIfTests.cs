@@ -45,7 +45,7 @@ public sealed class WhatIfTests : CommandTest
 
     [Theory]
     [MemberData(nameof(LocalSteps))]
-    public void A_local_step_says_what_it_would_do_and_writes_nothing(string step, string target, string effect)
+    public void WhatIf_on_a_local_step_describes_the_change_and_writes_nothing(string step, string target, string effect)
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other; (New-Item -ItemType Directory ./other/.old.cluster.part).LastWriteTime = '2020-01-01'");
         IReadOnlyList<string> before = Folder.Tree();
@@ -57,7 +57,7 @@ public sealed class WhatIfTests : CommandTest
 
     [Theory]
     [MemberData(nameof(RemoteSteps))]
-    public void A_remote_step_names_member_host_and_effect_and_connects_to_nothing(string step, string effect)
+    public void WhatIf_on_a_remote_step_names_member_host_and_change_without_connecting(string step, string effect)
     {
         Run(Unreachable);
         IReadOnlyList<string> before = Folder.Tree();
@@ -72,7 +72,7 @@ public sealed class WhatIfTests : CommandTest
 
     // A cmdlet that must inspect the hosts for -WhatIf is tested in the lab's WhatIfTests.
     [Fact]
-    public void Everything_that_writes_can_be_asked_what_it_would_do_and_is_asked_here_or_in_the_lab()
+    public void Every_cmdlet_with_WhatIf_is_tested_here_or_in_the_lab()
     {
         string[] looking = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
@@ -96,11 +96,11 @@ public sealed class WhatIfTests : CommandTest
     }
 
     [Fact]
-    public void With_Confirm_every_member_is_asked_about() =>
+    public void Confirm_prompts_once_per_member() =>
         Assert.Equal(3, CountQuestions("$topology, $topology | New-EtcdKubeadmConfig -Confirm"));
 
     [Fact]
-    public void A_key_file_that_is_not_there_is_that_hosts_error_and_the_others_are_asked_about()
+    public void A_missing_identity_file_is_an_error_for_its_host_and_WhatIf_lists_the_other_hosts()
     {
         Run("$topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget (New-EtcdSshTarget 192.0.2.6 -IdentityFile ./missing)), (New-EtcdMember infra1 192.0.2.7), (New-EtcdMember infra2 192.0.2.8) | New-EtcdTopology");
         ScriptResult result = Session.Invoke("$topology | Install-EtcdKubeletService -WhatIf");

@@ -13,7 +13,7 @@ public sealed class GuidePipelineTests : CommandTest
         """);
 
     [Fact]
-    public void A_member_that_drops_out_is_named_by_every_later_step()
+    public void A_failed_member_is_reported_by_every_later_step()
     {
         File.WriteAllText(Folder["etcd-staging/c/pki/etcd/peer.crt"], "damaged");
 
@@ -41,10 +41,10 @@ public sealed class GuidePipelineTests : CommandTest
     [InlineData("Test-EtcdClusterHealth")]
     [InlineData("Test-EtcdMemberFiles")]
     [InlineData("Test-EtcdQuorum")]
-    public void A_test_that_receives_no_member_is_false(string test) => Assert.Equal([false], All<bool>($"@() | {test} -Quiet"));
+    public void A_Test_cmdlet_that_receives_no_member_returns_false(string test) => Assert.Equal([false], All<bool>($"@() | {test} -Quiet"));
 
     [Fact]
-    public void Only_a_cmdlet_that_reads_uses_the_topology_in_the_current_location()
+    public void Only_cmdlets_that_change_nothing_default_to_the_topology_file_in_the_current_location()
     {
         Assert.Equal(3, Assert.Single(All<EtcdClusterStatus>("Get-EtcdCluster -SkipHostCheck -Timeout 1")).Topology.Members.Count);
         Assert.Empty(All<string>("""

@@ -11,7 +11,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("v1.20.2", "v1beta2")]
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void The_api_version_follows_the_kubernetes_version_and_the_files_become_the_topology_again(string version, string api)
+    public void The_API_version_follows_the_Kubernetes_version_and_the_files_can_be_imported_again(string version, string api)
     {
         Run($"$topology = {Page} -KubernetesVersion {version} -HealthCheckTimeout 10m; $configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
         Assert.Equal(api, One<string>("$configs[0].ApiVersion"));
@@ -28,7 +28,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void Files_are_taken_from_the_pipeline_too()
+    public void Paths_can_be_piped_into_Import_EtcdKubeadmConfig()
     {
         Run($"$configs = {Page} | New-EtcdKubeadmConfig");
 
@@ -36,7 +36,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void The_old_pages_shape_is_written_on_request_and_refused_where_no_page_had_it()
+    public void ClusterConfigurationOnly_omits_InitConfiguration_and_is_refused_for_new_versions()
     {
         Assert.DoesNotContain("InitConfiguration", One<string>($"({Page} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"), StringComparison.Ordinal);
         Refusal($"{Page} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyUnsupported", "NewEtcdKubeadmConfig");
@@ -44,7 +44,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_misspelt_field_is_an_error_with_its_place()
+    public void A_misspelt_field_is_an_error_with_its_line_and_column()
     {
         Folder.Write("a.yaml", "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd:\n  local:\n    serverCertSans: [10.0.0.6]\n");
 
@@ -55,7 +55,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_file_that_is_not_there_leaves_no_topology_of_the_rest()
+    public void One_missing_or_unreadable_file_fails_the_whole_import()
     {
         Run($"$null = {Page} | New-EtcdKubeadmConfig");
 
@@ -64,7 +64,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_variable_is_given_as_text_or_as_a_table_with_a_field()
+    public void ExtraEnv_accepts_text_or_a_hashtable_with_a_field_path()
     {
         EtcdTopology topology = One<EtcdTopology>($"{Page} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
 
@@ -72,7 +72,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void The_external_config_is_text_without_a_path_and_a_file_with_one()
+    public void The_external_config_is_returned_as_text_and_is_written_to_a_file_if_a_path_is_given()
     {
         Run($"$topology = {Page}; $text = $topology | New-EtcdExternalConfig; $file = $topology | New-EtcdExternalConfig ./kubeadm-config.yaml");
 
@@ -100,10 +100,10 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     }
 
     [Fact]
-    public void The_results_of_a_step_give_one_external_config_a_cluster() =>
+    public void Piped_member_results_give_one_external_config_per_cluster() =>
         Assert.Single(All<EtcdExternalConfig>($"{Page} | New-EtcdKubeadmConfig | New-EtcdExternalConfig"));
 
     [Fact]
-    public void An_external_config_of_an_older_control_plane_is_refused() =>
+    public void An_external_config_for_an_unsupported_Kubernetes_version_is_refused() =>
         Refusal($"{Page} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersionUnsupported", "NewEtcdExternalConfig");
 }

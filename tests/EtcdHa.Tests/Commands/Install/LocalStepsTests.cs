@@ -20,7 +20,7 @@ public sealed class LocalStepsTests : CommandTest
     ];
 
     [Fact]
-    public void From_rows_of_a_table_to_certificates_in_one_pipeline()
+    public void One_pipeline_turns_table_rows_into_certificate_sets()
     {
         EtcdCertificateSet[] sets = All<EtcdCertificateSet>(
             """
@@ -34,7 +34,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Empty_cells_of_a_table_mean_the_defaults()
+    public void Empty_table_cells_give_the_default_member_settings()
     {
         EtcdMember member = One<EtcdMember>(
             "[pscustomobject] @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = ''; ClientPort = ''; PeerPort = ' '; MetricsPort = ''; ServerCertSan = ''; PeerCertSan = '' } | New-EtcdMember");
@@ -47,7 +47,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Filled_cells_of_a_table_are_taken()
+    public void Filled_table_cells_set_the_member_settings()
     {
         EtcdMember member = One<EtcdMember>(
             "[pscustomobject] @{ Name = 'infra0'; IPAddress = '10.0.0.6'; SshTarget = 'ubuntu@gate:2222'; ClientPort = '12379'; ServerCertSan = 'a.example.com' } | New-EtcdMember");
@@ -68,7 +68,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void The_same_script_run_again_keeps_the_token_the_staging_folder_has()
+    public void A_second_run_of_the_same_script_keeps_the_staged_token()
     {
         // Each run creates a new topology, with a new token.
         const string script = Topology + " | New-EtcdKubeadmConfig";
@@ -82,12 +82,12 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Two_builds_have_different_tokens() => Assert.Equal(2, All<string>($"({Topology}).InitialClusterToken; ({Topology}).InitialClusterToken").Distinct().Count());
+    public void Two_new_topologies_have_different_tokens() => Assert.Equal(2, All<string>($"({Topology}).InitialClusterToken; ({Topology}).InitialClusterToken").Distinct().Count());
 
     [Theory]
     [InlineData("-InitialClusterToken other")]
     [InlineData("-NoInitialClusterToken")]
-    public void A_token_other_than_the_staging_folders_is_refused_and_nothing_written(string token)
+    public void A_token_that_differs_from_the_staged_token_is_refused_and_nothing_is_written(string token)
     {
         Run(Topology + " -InitialClusterToken mine | New-EtcdKubeadmConfig");
         IReadOnlyList<string> before = Folder.Tree();
@@ -98,7 +98,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Another_clusters_staging_folder_is_refused_whatever_its_token()
+    public void The_staging_folder_of_another_cluster_is_refused()
     {
         Run(Stage);
         IReadOnlyList<string> before = Folder.Tree();
@@ -109,7 +109,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Without_token_the_documents_are_the_pages_byte_for_byte()
+    public void Without_a_token_the_configs_match_the_kubeadm_guide_byte_for_byte()
     {
         EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>($"{Topology} -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig"
             .Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal));
@@ -122,7 +122,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void A_hand_written_file_without_token_gets_one_that_stays()
+    public void A_topology_file_without_a_token_gets_a_generated_token_that_later_runs_keep()
     {
         Folder.Write("etcd.yaml", TopologyFileCommandTests.HandWritten);
         string token = One<string>("(Import-EtcdTopology ./etcd.yaml | New-EtcdKubeadmConfig -Member infra0).Topology.InitialClusterToken");
@@ -133,7 +133,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void A_static_pod_without_a_token_to_give_it_is_refused_before_any_host_is_contacted()
+    public void A_static_pod_without_a_staged_token_is_refused_before_any_host_is_contacted()
     {
         // If the command did connect, it would reach this machine, where nothing listens on these ports.
         Folder.Write("etcd.yaml", Regex.Replace(TopologyFileCommandTests.HandWritten, @"address: 10\.0\.0\.(\d)", "$0\n  ssh: 127.0.0.1:$1"));
@@ -141,7 +141,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Files_that_were_not_made_are_missed_before_any_host_is_contacted()
+    public void Missing_staged_files_are_reported_before_any_host_is_contacted()
     {
         Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } | New-EtcdTopology");
         Run("$null = $topology | New-EtcdKubeadmConfig -Member infra0, infra1");
@@ -154,7 +154,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Certificates_that_nobody_would_accept_are_refused_before_any_host_is_contacted()
+    public void An_invalid_certificate_set_is_refused_before_any_host_is_contacted()
     {
         Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
         Run("$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
@@ -164,7 +164,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void The_staging_folder_lies_in_PowerShells_location_not_the_processs()
+    public void The_default_staging_folder_is_in_the_PowerShell_location()
     {
         Directory.CreateDirectory(Folder["here"]);
         Session.Runspace.SessionStateProxy.Path.SetLocation(Folder["here"]);
@@ -173,11 +173,11 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Certificates_without_an_authority_make_one() =>
+    public void New_EtcdCertificateSet_creates_a_missing_CA() =>
         Assert.Equal(EtcdChange.Unchanged, One<EtcdChange>(Topology + " | New-EtcdCertificateSet | New-EtcdCertificateAuthority | ForEach-Object Status"));
 
     [Fact]
-    public void One_members_wrong_certificates_are_its_own_error_and_Force_makes_them_anew()
+    public void An_invalid_certificate_set_is_an_error_for_its_member_and_Reissue_replaces_it()
     {
         Run(Stage);
         File.Copy(Folder["etcd-staging/infra0/pki/etcd/server.key"], Folder["etcd-staging/infra1/pki/etcd/server.key"], overwrite: true);
@@ -192,7 +192,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Removing_the_staging_folder_takes_the_keys_and_leaves_what_is_compared_later()
+    public void Remove_EtcdStaging_deletes_the_private_keys_and_keeps_the_other_files()
     {
         Run(Stage);
         string[] removed = All<string>("$topology | New-EtcdCertificateSet | Remove-EtcdStaging -KeepCaKey -PassThru -Confirm:$false");
@@ -203,7 +203,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Removing_all_leaves_only_what_others_put_there_and_says_so()
+    public void Remove_EtcdStaging_All_keeps_foreign_files_and_warns_about_them()
     {
         Run(Stage);
         Folder.Write("etcd-staging/infra0/notes.txt", "mine");
@@ -214,7 +214,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Keys_believed_removed_from_a_misspelt_folder_are_an_error()
+    public void Remove_EtcdStaging_refuses_a_folder_that_does_not_exist()
     {
         Run(Stage);
         ErrorRecord error = Refusal("Remove-EtcdStaging ./etcd-stagin -Confirm:$false", "PathNotFound", "RemoveEtcdStaging");
@@ -222,7 +222,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void An_authority_of_ones_own_is_imported_once_into_the_staging_folder_that_comes_down_the_pipeline()
+    public void An_existing_CA_is_imported_once_into_the_piped_staging_folder()
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateAuthority -StagingPath other");
         EtcdCertificateAuthority ca = One<EtcdCertificateAuthority>(
@@ -237,7 +237,7 @@ public sealed class LocalStepsTests : CommandTest
     [InlineData("ar-SA")]
     [InlineData("tr-TR")]
     [InlineData("de-DE")]
-    public void B46_Files_and_durations_are_the_same_in_every_culture(string culture)
+    public void Files_and_durations_are_the_same_in_every_culture(string culture)
     {
         Run($"[cultureinfo]::CurrentCulture = '{culture}'; $topology = {Topology}; $topology | Export-EtcdTopology ./own.yaml");
         Run("[cultureinfo]::CurrentCulture = ''; $topology | Export-EtcdTopology ./invariant.yaml");
@@ -247,7 +247,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Arguments_and_variables_are_taken_as_they_are_meant()
+    public void ExtraArg_and_ExtraEnv_accept_all_their_input_forms()
     {
         const string New = "(New-EtcdTopology infra0=10.0.0.6 -KubernetesVersion v1.36.3 ";
         Assert.Equal("enable-pprof=true", Run(New + "-ExtraArg '--enable-pprof').ExtraArgs").Text());
@@ -258,7 +258,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void The_topology_that_a_staging_folder_keeps_leads_back_to_it()
+    public void A_staged_topology_file_uses_its_own_folder_as_the_staging_folder()
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdKubeadmConfig -StagingPath q | New-EtcdCertificateAuthority");
 
@@ -267,7 +267,7 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void A_topology_file_that_is_called_topology_yaml_keeps_its_staging_folder_beside_it()
+    public void A_user_file_named_topology_yaml_gets_a_staging_folder_beside_it()
     {
         Run($"{Topology} | Export-EtcdTopology ./own/topology.yaml");
         string first = One<EtcdCertificateAuthority>("New-EtcdCertificateAuthority ./own/topology.yaml").Path;

@@ -20,7 +20,7 @@ public sealed class PlanCommandTests : CommandTest
     [InlineData("$topology | Get-EtcdPlan")]
     [InlineData("$topology | Install-EtcdCluster -Confirm:$false")]
     [InlineData("$topology | Install-EtcdCluster -WhatIf")]
-    public void Hosts_that_cannot_be_reached_are_one_error_each_and_nothing_is_planned_or_written(string script)
+    public void Each_unreachable_host_is_reported_and_nothing_is_planned_or_written(string script)
     {
         Run(Unreachable);
 
@@ -46,7 +46,7 @@ public sealed class PlanCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_plan_is_shown_as_it_is_without_a_connection()
+    public void A_plan_is_displayed_without_a_connection()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
 
@@ -58,7 +58,7 @@ public sealed class PlanCommandTests : CommandTest
     }
 
     [Fact]
-    public void The_steps_and_results_of_a_plan_are_tables_in_scripts_that_pick_them()
+    public void The_steps_of_a_plan_can_be_indexed_and_filtered()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
         Assert.Equal(2, One<int>("@($plan.Step).Count"));
@@ -68,7 +68,7 @@ public sealed class PlanCommandTests : CommandTest
 
     // Pester is not installed, so the test replaces Add-ShouldOperator and calls the registered script block.
     [Fact]
-    public void The_assertion_for_Pester_says_what_differs_and_counts_hosts_that_cannot_be_reached()
+    public void The_Pester_assertion_fails_and_names_the_hosts_that_are_unreachable()
     {
         Run(Unreachable);
         Run("function Get-ShouldOperator {} function Add-ShouldOperator { param($Name, $InternalName, $Test) $script:operator = $Name; $script:test = $Test }");

@@ -5,7 +5,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class StaticPodManifestTests : CommandTest
 {
     [Fact]
-    public void One_manifest_a_member_is_written_and_described()
+    public void One_manifest_per_member_is_written_and_returned()
     {
         EtcdStaticPodManifest[] manifests = All<EtcdStaticPodManifest>(Topology + " | New-EtcdStaticPodManifest");
 
@@ -42,7 +42,7 @@ public sealed class StaticPodManifestTests : CommandTest
     }
 
     [Fact]
-    public void It_pipes_on_with_its_token_and_shares_the_folder_with_the_configurations()
+    public void A_manifest_result_passes_its_token_and_staging_folder_to_the_next_step()
     {
         EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(Topology + " | New-EtcdStaticPodManifest -StagingPath s | New-EtcdKubeadmConfig");
 
@@ -52,11 +52,11 @@ public sealed class StaticPodManifestTests : CommandTest
     }
 
     [Fact]
-    public void A_manifest_is_not_taken_for_a_certificate_of_another_CA() =>
+    public void A_staged_manifest_does_not_prevent_creating_the_CA() =>
         Assert.Single(All<EtcdCertificateAuthority>(Topology + " | New-EtcdStaticPodManifest | New-EtcdCertificateAuthority"));
 
     [Fact]
-    public void Manifests_go_with_the_staging_folder()
+    public void Remove_EtcdStaging_All_deletes_the_manifests()
     {
         Run(Topology + " | New-EtcdStaticPodManifest");
         Run("Remove-EtcdStaging -StagingPath ./etcd-staging -All -Confirm:$false");

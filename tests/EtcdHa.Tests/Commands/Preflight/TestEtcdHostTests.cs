@@ -10,7 +10,7 @@ public sealed class TestEtcdHostTests : CommandTest
         "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 7)\" } | New-EtcdTopology;";
 
     [Fact]
-    public void Fault01_Every_host_that_cannot_be_reached_is_a_row_with_reason_and_remedy_and_no_error()
+    public void Fault01_Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy_instead_of_an_error()
     {
         ScriptResult result = Run(Unreachable + "$topology | Test-EtcdHost");
 
@@ -26,6 +26,6 @@ public sealed class TestEtcdHostTests : CommandTest
         => Assert.Equal([false], Run(Unreachable + "$other = New-EtcdMember other 192.0.2.9 -SshTarget 'ubuntu@127.0.0.1:9' | New-EtcdTopology; $topology, $other | Test-EtcdHost -Quiet").As<bool>());
 
     [Fact]
-    public void Rows_are_selected_by_severity_as_by_a_number()
+    public void Results_can_be_filtered_by_comparing_their_severity()
         => Assert.Equal(["infra1"], Run(Unreachable + "$topology | Test-EtcdHost -Member infra1 | Where-Object { $_.Severity -ge 'Warning' } | ForEach-Object { $_.Member.Name }").Output.Select(o => o.ToString()));
 }

@@ -3,7 +3,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class GetEtcdMemberIdentityTests : CommandTest
 {
     [Fact]
-    public void A_staging_folder_gives_back_its_topology_one_row_a_member()
+    public void The_staged_topology_gives_one_identity_per_member()
     {
         Run(Stage);
         EtcdMemberIdentity[] rows = All<EtcdMemberIdentity>("Get-EtcdMemberIdentity");
@@ -15,7 +15,7 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
     }
 
     [Fact]
-    public void Pipeline_file_and_staging_folder_agree_on_the_token_of_the_staging_folder()
+    public void The_cluster_ID_is_the_same_from_the_pipeline_the_file_and_the_staging_folder()
     {
         Run(Stage + $"$topology | Export-EtcdTopology ./etcd.yaml; $anew = {Topology}");
         string id = One<string>("(Get-EtcdMemberIdentity)[0].ClusterId");
@@ -25,11 +25,11 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
     }
 
     [Fact]
-    public void Results_of_a_step_are_one_cluster() =>
+    public void Piped_member_results_count_as_one_cluster() =>
         Assert.Equal(3, Run(Stage + "$topology | New-EtcdCertificateSet | Get-EtcdMemberIdentity").Output.Count);
 
     [Fact]
-    public void A_token_still_to_be_made_means_no_ids_and_a_warning()
+    public void A_topology_without_a_token_yet_gives_a_warning_and_no_IDs()
     {
         Run($"{Topology} | Export-EtcdTopology ./etcd.yaml -NoSchema");
         Folder.Write("etcd.yaml", string.Join('\n', File.ReadAllLines(Folder["etcd.yaml"]).Where(l => !l.Contains("Token", StringComparison.Ordinal))) + "\n");
@@ -40,11 +40,11 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
     }
 
     [Fact]
-    public void A_folder_that_belongs_to_no_cluster_is_refused() =>
+    public void A_staging_folder_without_a_topology_is_refused() =>
         Assert.Contains(Folder["etcd-staging"], Refusal("Get-EtcdMemberIdentity", "StagingTopologyMissing", "GetEtcdMemberIdentity").ErrorDetails.Message, StringComparison.Ordinal);
 
     [Fact]
-    public void A_file_that_is_not_there_is_refused_and_the_next_one_shown()
+    public void A_missing_file_is_an_error_and_the_next_file_is_still_read()
     {
         Run($"{Topology.Replace("ECDSA-P256", "ECDSA-P256 -InitialClusterToken t", StringComparison.Ordinal)} | Export-EtcdTopology ./etcd.yaml");
         Engine.ScriptResult result = Session.Invoke("Get-EtcdMemberIdentity -Path ./nothing.yaml, ./etcd.yaml");

@@ -5,7 +5,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class TopologyDecisionTests : CommandTest
 {
     [Fact]
-    public void H1_Only_New_EtcdTopology_takes_the_settings_that_later_commands_need()
+    public void Only_New_EtcdTopology_has_the_kubelet_and_CA_key_settings()
     {
         ScriptResult result = Session.Invoke("""
             $names = 'ExcludeCaKey', 'KubeletSetting', 'DropInPath', 'ConfigPath', 'Generation', 'CgroupDriver', 'ContainerRuntimeEndpoint'
@@ -16,7 +16,7 @@ public sealed class TopologyDecisionTests : CommandTest
     }
 
     [Fact]
-    public void H1_The_settings_survive_export_and_import()
+    public void The_kubelet_SSH_and_CA_key_settings_survive_export_and_import()
     {
         ScriptResult result = Session.Invoke("""
             New-EtcdTopology infra0=10.0.0.6 -ExcludeCaKey -ThroughSsh -CgroupDriver Systemd -KubeletSetting @{ maxPods = 17 } |

@@ -23,7 +23,7 @@ public sealed class TopologyFileCommandTests : CommandTest
         """;
 
     [Fact]
-    public void What_is_written_reads_back_the_same_and_writes_the_same_bytes()
+    public void Export_import_and_export_again_write_the_same_bytes()
     {
         Run($"$topology = {Topology} -ExtraArg quota-backend-bytes=8589934592 -CertificateValidity 100h -SshUser ubuntu; $topology | Export-EtcdTopology ./etcd.yaml");
         string text = File.ReadAllText(Folder["etcd.yaml"]);
@@ -37,7 +37,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     [InlineData("$member")]
     [InlineData("$member | ConvertTo-Csv | ConvertFrom-Csv")]
     [InlineData("$member | ConvertTo-Json -Depth 4 | ConvertFrom-Json")]
-    public void B12_A_members_own_arguments_go_through_files_and_rows(string rows)
+    public void The_extra_arguments_of_a_member_survive_CSV_JSON_and_the_topology_file(string rows)
     {
         Run("$member = New-EtcdMember infra0 10.0.0.6 -ExtraArg @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, '--log-level=debug' -ExtraEnv GOMAXPROCS=2");
         Run($"{rows} | New-EtcdMember | New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml");
@@ -50,7 +50,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void The_schema_lies_beside_the_file_unless_it_is_not_wanted()
+    public void The_schema_is_written_beside_the_file_unless_NoSchema_is_given()
     {
         Run($"$topology = {Topology}; $topology | Export-EtcdTopology ./a/etcd.yaml; $topology | Export-EtcdTopology ./b/etcd.yaml -NoSchema");
         Assert.True(File.Exists(Folder["a/etcd-topology.schema.json"]));
@@ -58,7 +58,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void Secrets_of_SSH_targets_are_not_written_and_that_is_said()
+    public void SSH_secrets_are_not_exported_and_a_warning_says_so()
     {
         const string Secret = "$s = [System.Net.NetworkCredential]::new('', 'pass-w0rd').SecurePassword; $c = [pscredential]::new('operator', $s); ";
 
@@ -72,14 +72,14 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void Nothing_is_written_to_the_pipeline_but_the_file_on_request()
+    public void Export_returns_the_file_only_with_PassThru()
     {
         Assert.Empty(Run($"{Topology} | Export-EtcdTopology ./etcd.yaml").Output);
         Assert.Equal(Folder["etcd.yaml"], One<FileInfo>("Import-EtcdTopology ./etcd.yaml | Export-EtcdTopology ./etcd.yaml -PassThru").FullName);
     }
 
     [Fact]
-    public void A_file_that_differs_is_replaced_with_Force_only()
+    public void A_file_that_differs_is_replaced_only_with_Force()
     {
         Folder.Write("etcd.yaml", "mine");
         ErrorRecord error = Refusal($"{Topology} | Export-EtcdTopology ./etcd.yaml", "FileAlreadyExists", "ExportEtcdTopology");
@@ -90,7 +90,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_folder_that_everyone_may_write_to_takes_a_topology_which_is_no_secret()
+    public void A_topology_can_be_exported_to_a_world_writable_folder()
     {
         Directory.CreateDirectory(Folder["open"]);
         if (!OperatingSystem.IsWindows())
@@ -103,7 +103,7 @@ public sealed class TopologyFileCommandTests : CommandTest
 
     [Integration]
     [Fact]
-    public void A_link_to_the_file_stays_a_link()
+    public void Export_through_a_symbolic_link_keeps_the_link()
     {
         Folder.Write("repository/etcd.yaml", "old");
         File.CreateSymbolicLink(Folder["etcd.yaml"], Folder["repository/etcd.yaml"]);
@@ -124,7 +124,7 @@ public sealed class TopologyFileCommandTests : CommandTest
         Assert.Equal([Folder["keys/id"]], One<EtcdTopology>(Topology + " -IdentityFile keys/id").Ssh.IdentityFile!);
 
     [Fact]
-    public void Wildcards_mean_every_file_and_one_bad_file_does_not_keep_the_others_back()
+    public void A_wildcard_imports_every_file_and_an_invalid_file_does_not_stop_the_others()
     {
         Folder.Write("a.yaml", HandWritten);
         Folder.Write("b.yaml", "kind: EtcdTopology\n");
@@ -139,7 +139,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_name_with_brackets_is_taken_literally_on_request_and_from_file_objects()
+    public void A_name_with_brackets_is_literal_with_LiteralPath_or_a_piped_file()
     {
         Folder.Write("etcd[1].yaml", HandWritten);
         Assert.Equal("PathNotFound,EtcdHa.Commands.ImportEtcdTopologyCommand", Assert.Single(Session.Invoke("Import-EtcdTopology './etcd[1].yaml'").Errors).FullyQualifiedErrorId);
@@ -148,7 +148,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_misspelt_field_is_an_error_with_line_column_and_the_field_that_was_meant()
+    public void A_misspelt_field_is_an_error_with_line_column_and_a_suggestion()
     {
         Folder.Write("etcd.yaml", HandWritten.Replace("encryptionAlgorithm", "encryptionAlgoritm", StringComparison.Ordinal));
         ErrorRecord error = Refusal("Import-EtcdTopology ./etcd.yaml", "TopologyFileFieldUnknown", "ImportEtcdTopology");
@@ -159,7 +159,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void What_is_wrong_with_a_files_cluster_names_the_file()
+    public void A_validation_error_names_the_topology_file()
     {
         Folder.Write("etcd.yaml", HandWritten.Replace("10.0.0.7", "10.0.0.6", StringComparison.Ordinal));
         ErrorRecord error = Refusal("Import-EtcdTopology ./etcd.yaml", "MemberAddressDuplicate", "ImportEtcdTopology");
@@ -167,7 +167,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     }
 
     [Fact]
-    public void A_file_that_is_not_there_is_named()
+    public void A_missing_file_is_an_error_that_names_it()
     {
         ErrorRecord error = Refusal("Import-EtcdTopology ./nothing.yaml", "PathNotFound", "ImportEtcdTopology");
         Assert.Equal(ErrorCategory.ObjectNotFound, error.CategoryInfo.Category);

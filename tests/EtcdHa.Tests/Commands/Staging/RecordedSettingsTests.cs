@@ -82,11 +82,11 @@ public sealed class RecordedSettingsTests : CommandTest
         "ControlPlaneDirectoryMismatch", "CopyEtcdClientFiles");
 
     [Fact]
-    public void The_schedule_is_not_changed_for_some_members_only()
+    public void Registering_a_backup_schedule_for_only_some_members_is_refused()
         => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "AllMembersRequired", "RegisterEtcdBackupSchedule");
 
     [Fact]
-    public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()
+    public void The_status_has_a_note_when_no_control_plane_host_is_listed()
     {
         ScriptResult result = Run($"{Topology} | Get-EtcdCluster -SkipHostCheck");
 

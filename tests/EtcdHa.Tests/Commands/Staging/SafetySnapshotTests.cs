@@ -20,10 +20,10 @@ public sealed class SafetySnapshotTests : CommandTest
     }
 
     [Fact]
-    public void D13_The_staging_folder_is_ignored_by_git() => Assert.Contains("*", File.ReadAllLines(Path.Combine(Folder["staging"], ".gitignore")));
+    public void The_staging_folder_is_ignored_by_Git() => Assert.Contains("*", File.ReadAllLines(Path.Combine(Folder["staging"], ".gitignore")));
 
     [Fact]
-    public void D13_Safety_snapshots_are_removed_with_the_keys_and_other_snapshots_stay()
+    public void Safety_snapshots_are_removed_with_the_keys_and_other_snapshots_stay()
     {
         string own = Path.Combine(Folder["staging"], "snapshot-before-the-move.db");
         File.WriteAllText(own, "secrets");
@@ -33,7 +33,7 @@ public sealed class SafetySnapshotTests : CommandTest
     }
 
     [Fact]
-    public void D13_Safety_snapshots_are_removed_with_the_folder()
+    public void Safety_snapshots_are_removed_with_the_folder()
     {
         Assert.Empty(Session.Invoke("Remove-EtcdStaging staging -All -Confirm:$false").RequireNoErrors().Warnings);
         Assert.False(Directory.Exists(Folder["staging"]));

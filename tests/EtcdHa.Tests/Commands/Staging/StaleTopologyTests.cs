@@ -10,7 +10,7 @@ public sealed class StaleTopologyTests : CommandTest
     private string Staged => Folder["etcd-staging/topology.yaml"];
 
     [Fact]
-    public void K_A_variable_takes_the_token_and_cluster_ID_that_a_restore_wrote_to_its_file()
+    public void A_variable_takes_the_token_and_cluster_ID_that_a_restore_wrote_to_its_file()
     {
         Run(Given + " | Export-EtcdTopology etcd.yaml; $held = Import-EtcdTopology etcd.yaml; $held | New-EtcdKubeadmConfig");
         Record(Folder["etcd.yaml"], "second", "beef");
@@ -22,7 +22,7 @@ public sealed class StaleTopologyTests : CommandTest
     }
 
     [Fact]
-    public void K_A_generated_token_and_its_cluster_ID_never_overwrite_the_staged_ones()
+    public void A_generated_token_and_its_cluster_ID_never_overwrite_the_staged_values()
     {
         Run($"$held = {Topology}; $held | New-EtcdKubeadmConfig; $held.ClusterId = 'dead'");
         Record(Staged, "second", "beef");
@@ -35,7 +35,7 @@ public sealed class StaleTopologyTests : CommandTest
     [Theory]
     [InlineData("second", "StagingTokenMismatch")]
     [InlineData("first", "StagingClusterIdMismatch")]
-    public void K_A_variable_that_cannot_follow_is_refused_with_the_refresh_command(string token, string errorId)
+    public void A_stale_variable_without_a_file_is_refused_and_the_error_names_the_refresh_command(string token, string errorId)
     {
         Run($"$held = {Given}; $held | New-EtcdKubeadmConfig; $held.ClusterId = 'dead'");
         Record(Staged, token, "beef");
@@ -46,7 +46,7 @@ public sealed class StaleTopologyTests : CommandTest
     }
 
     [Fact]
-    public void W2_Exporting_onto_a_CRLF_file_with_comments_that_means_the_same_changes_nothing()
+    public void Exporting_onto_an_equivalent_file_keeps_its_comments_and_CRLF_line_endings()
     {
         Run(Given + " | Export-EtcdTopology etcd.yaml");
         string text = (File.ReadAllText(Folder["etcd.yaml"]) + "ssh: {identityFile: [keys/id]} # ours\n").ReplaceLineEndings("\r\n");

@@ -21,11 +21,11 @@ public sealed class EtcdHealthReportTests : CommandTest
     [InlineData("@() | Format-EtcdHealth", 1)]
     [InlineData("@() | Format-EtcdHealth V2", 5)]
     [InlineData("Format-EtcdHealth -InputObject $rows -Output Json", 0)]
-    public void One_report_has_etcdctls_exit_code(string script, int exitCode) =>
+    public void The_report_has_the_same_exit_code_as_etcdctl(string script, int exitCode) =>
         Assert.Equal(exitCode, One<EtcdHealthReport>(script).ExitCode);
 
     [Fact]
-    public void A_report_shows_as_its_lines_and_nothing_else()
+    public void A_report_is_displayed_as_only_its_lines()
     {
         int before = Session.Host.Lines.Count;
         Run("$degraded | Format-EtcdHealth | Out-Host");
@@ -41,7 +41,7 @@ public sealed class EtcdHealthReportTests : CommandTest
 
     [Integration]
     [Fact]
-    public void A_script_prints_and_ends_as_etcdctl_does()
+    public void A_script_prints_and_exits_as_etcdctl_does()
     {
         string script = Rows + "\n$health = $degraded | Format-EtcdHealth -Style V2; $health.Lines; exit $health.ExitCode";
         PwshResult result = Pwsh.Run("-Command", $"Import-Module '{BuiltModule.Manifest}'\n{script}");
@@ -53,7 +53,7 @@ public sealed class EtcdHealthReportTests : CommandTest
     }
 
     [Fact]
-    public void A_member_that_does_not_answer_has_the_ID_that_Get_EtcdTopology_shows()
+    public void An_unreachable_member_has_the_ID_that_Get_EtcdMemberIdentity_shows()
     {
         string id = One<string>("(Get-EtcdMemberIdentity $topology)[2].MemberId");
         Assert.Contains($"member {id} is unreachable: [https://10.0.0.8:2379] are all unreachable", One<EtcdHealthReport>("$degraded | Format-EtcdHealth V2").Lines);
@@ -64,7 +64,7 @@ public sealed class EtcdHealthReportTests : CommandTest
         Wording.Approve(Assert.Single(Run("$rows | Format-EtcdHealth V2 -Output Json").Warnings));
 
     [Fact]
-    public void Json_is_one_line_beside_the_error()
+    public void JSON_output_is_one_line_and_the_error_is_separate()
     {
         EtcdHealthReport report = One<EtcdHealthReport>("$degraded | Format-EtcdHealth -Output Json");
         Assert.StartsWith("[{\"endpoint\":\"https://10.0.0.6:2379\",\"health\":true,\"took\":\"12.1ms\"},", Assert.Single(report.OutputLines), StringComparison.Ordinal);

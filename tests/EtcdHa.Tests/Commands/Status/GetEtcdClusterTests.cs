@@ -6,7 +6,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class GetEtcdClusterTests : CommandTest
 {
     [Fact]
-    public void A_topology_that_cannot_be_taken_is_an_error_and_the_others_are_asked()
+    public void An_invalid_topology_is_an_error_and_the_other_clusters_are_still_queried()
     {
         EtcdTopology topology = One<EtcdTopology>($"($topology = {Topology})");
         Session.Runspace.SessionStateProxy.SetVariable("broken", topology with { KubernetesVersion = "nonsense" });
@@ -29,7 +29,7 @@ public sealed class GetEtcdClusterTests : CommandTest
             """));
 
     [Fact]
-    public void A_folder_that_is_not_there_is_an_error_and_the_clusters_are_asked()
+    public void A_missing_backup_folder_is_an_error_and_the_cluster_is_still_queried()
     {
         ScriptResult result = Session.Invoke($"{Topology} | Get-EtcdCluster -SkipHostCheck -BackupPath ./none, ./none/*");
 
@@ -39,7 +39,7 @@ public sealed class GetEtcdClusterTests : CommandTest
     }
 
     [Fact]
-    public void A_status_is_written_whole_and_in_the_place_of_the_last_one()
+    public void An_exported_status_replaces_the_old_file_and_leaves_no_temporary_file()
     {
         Folder.Write("etcd.prom", "old");
         Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom");
@@ -51,7 +51,7 @@ public sealed class GetEtcdClusterTests : CommandTest
     }
 
     [Fact]
-    public void A_text_for_a_program_has_its_exit_code_and_keeps_its_lines()
+    public void The_JSON_status_has_an_exit_code_and_its_lines_are_not_wrapped()
     {
         Assert.Equal("3 1", One<string>($"$status = {Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Json; \"$($status.ExitCode) $(($status | ConvertFrom-Json).clusters.Count)\""));
         Run("$status | Out-Host");

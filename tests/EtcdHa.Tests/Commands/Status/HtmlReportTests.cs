@@ -24,7 +24,7 @@ public sealed class HtmlReportTests : CommandTest
     }
 
     [Fact]
-    public void Results_of_an_earlier_step_are_one_report_that_replaces_an_older_one_only_with_Force()
+    public void Piped_member_results_give_one_report_that_overwrites_a_file_only_with_Force()
     {
         Folder.Write("report.html", "an older one");
 
@@ -47,7 +47,7 @@ public sealed class HtmlReportTests : CommandTest
     }
 
     [Fact]
-    public void A_page_that_cannot_be_written_is_an_error()
+    public void A_report_that_cannot_be_written_is_an_error()
     {
         Folder.Write("file", "");
         ScriptResult result = Session.Invoke("$topology | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Html -Path ./file/report.html");

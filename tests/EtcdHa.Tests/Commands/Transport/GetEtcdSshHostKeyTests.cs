@@ -9,7 +9,7 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [Fact]
-    public void A_host_that_cannot_be_reached_is_an_error_of_its_own_that_names_it() =>
+    public void Each_unreachable_host_is_an_error_that_names_it() =>
         Assert.Equal(
             ["127.0.0.1:1", "localhost:1"],
             _session.Invoke("'u@127.0.0.1:1', 'localhost:1' | Get-EtcdSshHostKey").Errors
@@ -18,7 +18,7 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
                 .Order(StringComparer.Ordinal));
 
     [Fact]
-    public void A_topology_means_its_members_hosts_with_its_SSH_settings()
+    public void A_topology_queries_the_hosts_of_its_members_with_its_SSH_settings()
     {
         ScriptResult result = _session.Invoke("""
             $topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -SshUser ada -WarningAction Ignore
@@ -34,7 +34,7 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_configuration_that_cannot_be_followed_is_an_error_before_anything_is_asked()
+    public void An_unsupported_SSH_configuration_is_an_error()
     {
         using TemporaryFolder folder = new();
         File.WriteAllText(Path.Combine(folder.Path, "config"), "Host h\n  ProxyCommand nc %h %p\n");

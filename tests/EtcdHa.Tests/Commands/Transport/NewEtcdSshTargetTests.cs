@@ -10,7 +10,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [Fact]
-    public void Every_setting_is_carried()
+    public void The_target_keeps_the_connection_and_host_key_settings()
     {
         EtcdSshTarget target = One(
             $"New-EtcdSshTarget h -Port 2222 -UserName u -IdentityFile /k -KnownHostsFile /h1,/h2 -HostKeyPolicy Pinned -HostKeyFingerprint {Fingerprint} -ConnectTimeout 10s");
@@ -23,7 +23,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_given_is_left_to_the_topology()
+    public void Settings_that_are_not_given_stay_null()
     {
         EtcdSshTarget target = One("New-EtcdSshTarget h");
         Assert.Null(target.UserName);
@@ -37,7 +37,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     }
 
     [Fact]
-    public void Keys_agent_jump_hosts_and_sudo_are_carried()
+    public void The_target_keeps_the_key_agent_jump_host_and_sudo_settings()
     {
         EtcdSshTarget target = One(
             "New-EtcdSshTarget h -CertificateFile /c -IdentitiesOnly -IdentityAgent /agent -CommandTimeout 2m -SudoMode Password -JumpHost a,'u@b:2222' -AllowWeakAlgorithms:$false");
@@ -51,16 +51,16 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     [Theory]
     [InlineData("-JumpHost none")]
     [InlineData("-JumpHost @()")]
-    public void No_jump_host_is_an_empty_list(string arguments) => Assert.Empty(One("New-EtcdSshTarget h " + arguments).JumpHost!);
+    public void JumpHost_none_or_empty_gives_an_empty_list(string arguments) => Assert.Empty(One("New-EtcdSshTarget h " + arguments).JumpHost!);
 
     [Theory]
     [InlineData("none", "none")]
     [InlineData("SSH_AUTH_SOCK", "SSH_AUTH_SOCK")]
     [InlineData("'$AGENT'", "$AGENT")]
-    public void An_agent_that_is_no_path_stays_as_it_is(string text, string agent) => Assert.Equal(agent, One("New-EtcdSshTarget h -IdentityAgent " + text).IdentityAgent);
+    public void An_IdentityAgent_that_is_not_a_path_is_kept_unchanged(string text, string agent) => Assert.Equal(agent, One("New-EtcdSshTarget h -IdentityAgent " + text).IdentityAgent);
 
     [Fact]
-    public void A_credential_gives_user_and_password_and_must_not_contradict_the_user()
+    public void A_credential_sets_user_and_password_and_must_match_UserName()
     {
         const string Secrets = "$s = [System.Net.NetworkCredential]::new('', 'pass-w0rd').SecurePassword; $c = [pscredential]::new('operator', $s); ";
 
@@ -71,7 +71,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     }
 
     [Fact]
-    public void A_fingerprint_alone_pins() =>
+    public void A_fingerprint_without_a_policy_selects_the_Pinned_policy() =>
         Assert.Equal(EtcdHostKeyPolicy.Pinned, One($"New-EtcdSshTarget h -HostKeyFingerprint {Fingerprint}").HostKeyPolicy);
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     [Theory]
     [InlineData("h", null)]
     [InlineData("h -Port 22", 22)]
-    public void A_port_that_is_not_given_is_told_apart_from_22(string arguments, int? port) => Assert.Equal(port, One("New-EtcdSshTarget " + arguments).Port);
+    public void An_omitted_port_is_null_and_not_22(string arguments, int? port) => Assert.Equal(port, One("New-EtcdSshTarget " + arguments).Port);
 
     [Theory]
     [InlineData("none", "none")]

@@ -26,7 +26,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     }
 
     [Fact]
-    public void Cmdlets_of_one_pipeline_share_a_connection_a_host_and_close_it_at_the_end()
+    public void Cmdlets_of_one_pipeline_share_one_connection_per_host_and_close_it_at_the_end()
     {
         ScriptResult result = Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -CommandTimeout 60 -Verbose");
         Assert.Equal(3, result.As<EtcdEndpointHealth>().Count());
@@ -35,7 +35,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     }
 
     [Fact]
-    public void What_follows_in_another_pipeline_connects_anew()
+    public void A_second_pipeline_opens_new_connections()
     {
         ScriptResult result = Run("$topology | Test-EtcdMemberFiles -Verbose; $topology | Test-EtcdMemberFiles -Quiet -Verbose");
         Assert.Equal(6, result.Verbose.Count(line => line.Contains("connecting to", StringComparison.Ordinal)));
@@ -44,7 +44,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     }
 
     [Fact]
-    public void A_pipeline_inside_shares_the_connections_and_leaves_them_open()
+    public void A_nested_pipeline_shares_the_connections_of_the_outer_pipeline()
     {
         Run("$topology | Test-EtcdMemberFiles | Select-First | ForEach-Object { $topology | Test-EtcdMemberFiles; & { $topology | Test-EtcdMemberFiles } } | Test-EtcdMemberFiles");
         AssertLogins(1);
@@ -108,7 +108,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     }
 
     [Fact]
-    public async Task Runspaces_share_nothing()
+    public async Task Runspaces_do_not_share_connections()
     {
         using var other = new PowerShellSession();
         other.Runspace.SessionStateProxy.Path.SetLocation(Folder.Path);

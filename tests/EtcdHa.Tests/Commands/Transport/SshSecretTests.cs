@@ -34,7 +34,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     }
 
     [Fact]
-    public void The_passphrase_is_asked_for_once_for_all_hosts_and_shown_nowhere()
+    public void The_passphrase_is_prompted_for_once_for_all_hosts_and_is_never_shown()
     {
         Session.Host.Secrets.Enqueue("wr0ngphrase");
         Session.Host.Secrets.Enqueue(Passphrase);
@@ -47,7 +47,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     }
 
     [Fact]
-    public void Without_a_user_to_ask_the_error_names_the_key_and_the_ways_out()
+    public void Without_a_prompt_an_encrypted_key_is_an_error_that_recommends_KeyPassphrase()
     {
         ScriptResult result = Session.Invoke(Look);
 
@@ -58,7 +58,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     }
 
     [Fact]
-    public void A_passphrase_that_was_given_opens_the_key_for_all_hosts()
+    public void KeyPassphrase_decrypts_the_key_for_all_hosts_without_a_prompt()
     {
         ScriptResult result = Run(Secret("p", Passphrase) + Look + "-KeyPassphrase $p");
 
@@ -67,7 +67,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     }
 
     [Fact]
-    public void Wrong_secrets_are_shown_nowhere_and_the_password_is_tried_once_a_host()
+    public void Wrong_secrets_are_never_shown_and_the_password_is_tried_once_per_host()
     {
         int before = _host.LogCount("Failed password");
 

@@ -17,7 +17,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
     private readonly LabSession _session = new();
 
     [LabFact]
-    public void U2_D9_A_replaced_host_and_an_added_host_get_the_backup_timer()
+    public void A_replaced_host_and_an_added_host_get_the_backup_timer()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         Build();
@@ -34,7 +34,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
     }
 
     [LabFact]
-    public void K5_A_restore_after_an_uninstall_puts_the_timers_back_and_takes_a_backup()
+    public void A_restore_after_an_uninstall_reinstalls_the_timers_and_takes_a_backup()
     {
         Build();
         _session.Set("snapshot", Run("Backup-EtcdCluster \"$staging-backups\"").As<EtcdBackup>().Single().Snapshot.Path);

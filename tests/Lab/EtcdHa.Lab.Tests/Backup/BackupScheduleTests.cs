@@ -10,7 +10,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Leader => Hosts.Single(h => h.Name == Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single().Leader);
 
     [LabFact]
-    public void The_leaders_host_saves_the_data_by_a_timer_and_the_workstation_gets_it_proven()
+    public void A_timer_on_the_leader_takes_backups_that_can_be_copied_to_the_workstation_and_verified()
     {
         Assert.Equal(EtcdBackupScheduleState.Missing, Schedule("Get").State);
         EtcdBackupSchedule schedule = Schedule("Register", "-Interval 15m -KeepLast 2");
@@ -53,7 +53,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault70_Backups_that_fail_on_a_host_are_told_with_the_reason_and_are_stale_after_two_periods()
+    public void Fault70_A_failing_scheduled_backup_is_reported_with_its_reason_and_later_as_stale()
     {
         Schedule("Register");
         LabHost leader = Leader;
@@ -101,7 +101,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void D9_A_follower_takes_the_backup_when_the_leaders_host_does_not()
+    public void A_follower_takes_the_backup_when_the_leader_does_not()
     {
         Schedule("Register");
         LabHost leader = Leader;
@@ -128,7 +128,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void D9_A_missing_or_stopped_timer_is_reported_and_Install_EtcdCluster_restores_it()
+    public void A_missing_or_stopped_timer_is_reported_and_Install_EtcdCluster_restores_it()
     {
         Schedule("Register", "-Interval 12h");
         Hosts[0].Root("systemctl disable --now etcdha-backup.timer; rm /etc/systemd/system/etcdha-backup.*; systemctl daemon-reload");

@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public async Task A_backup_under_writes_is_proven_and_etcds_own_tools_start_a_cluster_of_it()
+    public async Task A_backup_taken_during_writes_is_verified_and_can_be_restored_with_etcdctl()
     {
         LabHost host = Hosts[0];
         Etcdctl.Run(host, Cluster.Topology, $"https://{host.Address}:2379", "put backup/before kept");
@@ -40,7 +40,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault71_A_backup_that_cannot_be_copied_stays_and_is_told()
+    public void Fault71_A_backup_whose_copy_command_fails_is_kept_and_the_failure_is_reported()
     {
         Session.Set("backups", Path.Combine(Cluster.Folder, "copied"));
         ScriptResult result = Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging -CopyCommand { cp $args[0] /nowhere/ }");

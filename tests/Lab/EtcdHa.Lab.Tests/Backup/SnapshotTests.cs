@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void Fault68_The_members_tell_their_own_snapshot_from_another_clusters()
+    public void Fault68_The_hash_check_distinguishes_a_snapshot_of_this_cluster_from_that_of_another()
     {
         using var folder = new TemporaryFolder();
         string saved = $"{Cluster.Topology.DataDirectory}/saved.db";
@@ -27,7 +27,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task An_etcd_starts_with_a_snapshot_beside_a_member_which_does_not_notice()
+    public async Task A_boot_test_of_a_snapshot_does_not_disrupt_the_member_on_the_same_host()
     {
         using var folder = new TemporaryFolder();
         Session.Set("folder", folder.Path);

@@ -8,19 +8,19 @@ namespace EtcdHa.Lab.Tests;
 
 /// <summary>Rotates the CA of a running cluster under continuous writes, none of which may fail.</summary>
 [Collection<OwnCluster>]
-public sealed class AuthorityRotationTests(OwnClusters clusters)
+public sealed class LiveCaRotationTests(OwnClusters clusters)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     [LabFact]
-    public Task Fault37_A_rotation_whose_workstation_is_lost_in_the_first_pass_ends_on_another_one_and_no_write_fails()
+    public Task Fault37_A_rotation_killed_in_TrustBoth_is_finished_from_another_workstation_and_no_write_fails()
         => ResumeRotationAsync(members: 3);
 
     [LabFact]
     public Task Fault37_An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
 
     [LabFact]
-    public void Fault13_A_cluster_whose_CA_has_ended_gets_another_one_and_keeps_its_data()
+    public void Fault13_A_cluster_whose_CA_has_expired_gets_a_new_CA_and_keeps_its_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string staging = Path.Combine(clusters.Reset(), "staging");
@@ -54,7 +54,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault39_With_the_staging_folder_lost_after_the_second_pass_the_certificates_live_on_and_a_new_CA_takes_over()
+    public async Task Fault39_After_the_staging_folder_is_lost_mid_rotation_a_new_rotation_succeeds_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string folder = clusters.Reset();
@@ -78,7 +78,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task A_last_pass_that_failed_is_taken_back_with_the_key_that_only_a_host_had_and_cuts_no_API_server_off()
+    public async Task A_failed_RemoveOldCa_is_undone_with_the_old_key_from_a_host_after_the_API_server_restarts()
     {
         const string Authority = "/etc/kubernetes/pki/etcd/ca";
         const string Restart = "sleep 2; systemctl restart api-stand-in";

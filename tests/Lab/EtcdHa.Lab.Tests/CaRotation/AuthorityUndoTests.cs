@@ -4,7 +4,7 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>Runs a CA rotation phase by phase, and undoes it. Two member hosts also act as the control plane.</summary>
-public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
+public sealed class CaRotationUndoTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
 
@@ -16,7 +16,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
     private static string Update => "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
 
     [LabFact]
-    public async Task In_the_middle_of_a_rotation_everything_tells_the_truth_and_it_is_taken_back_without_a_failed_write()
+    public async Task An_unfinished_rotation_is_reported_correctly_and_is_undone_without_a_failed_write()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[1], Hosts[2]);
         string before = Hosts[0].Sha256(Authority);

@@ -8,7 +8,7 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
     private const string OnHost = "/etc/kubernetes/pki/etcd/server.crt";
 
     [LabFact]
-    public void Certificates_are_seen_in_files_and_as_served_through_SSH_where_ports_are_closed_and_a_renewed_one_at_once()
+    public void Certificates_are_read_from_files_and_through_SSH_and_a_replaced_certificate_is_seen_at_once()
     {
         string staged = Path.Combine(Cluster.Staging, Hosts[1].Name, "pki/etcd/server");
         string good = File.ReadAllText(staged + ".crt");

@@ -9,7 +9,7 @@ public sealed class RenewalUnderLoadTests(OwnClusters clusters)
     [LabTheory]
     [InlineData(3)]
     [InlineData(5)]
-    public async Task All_leaves_are_renewed_and_then_get_another_algorithm_and_no_write_fails(int members)
+    public async Task Renewing_all_certificates_and_changing_their_algorithm_fails_no_write(int members)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
         string staging = clusters.Reset();

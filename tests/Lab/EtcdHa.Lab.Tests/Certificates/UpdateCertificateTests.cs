@@ -13,7 +13,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     private static readonly string[] Leaves = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
 
     [LabFact]
-    public async Task All_certificates_are_renewed_with_other_keys_and_another_name_and_no_write_fails()
+    public async Task All_certificates_are_renewed_with_a_new_key_algorithm_and_SAN_and_no_write_fails()
     {
         string[] processes = Processes();
         string own = Run<string>("$topology.KeyAlgorithm.ToString()").Single();
@@ -35,7 +35,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault12_With_every_certificate_expired_all_are_renewed_over_SSH_and_etcd_runs_on()
+    public void Fault12_When_all_certificates_have_expired_they_are_renewed_over_SSH_without_a_restart()
     {
         string[] processes = Processes();
         foreach (LabHost host in Hosts)
@@ -53,7 +53,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault34_With_an_expired_peer_certificate_a_healthy_member_is_not_restarted_before_it_is_renewed()
+    public void Fault34_A_member_with_an_expired_peer_certificate_is_not_restarted_until_it_is_renewed()
     {
         Expire(Hosts[1], "etcd/peer");
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
@@ -67,7 +67,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
 
     // The etcd container does not see a new mount over the folder, so it keeps reading the old files.
     [LabFact]
-    public void Fault33_A_member_that_goes_on_with_its_old_files_ends_the_run()
+    public void Fault33_A_member_that_still_presents_its_old_certificate_stops_the_renewal()
     {
         string[] others = Others();
         using (Hosts[0].Plant(
@@ -86,7 +86,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault35_A_new_key_beside_the_old_certificate_is_found_and_completed()
+    public void Fault35_A_new_key_beside_the_old_certificate_is_detected_and_the_certificate_is_reissued()
     {
         string[] processes = Processes();
         Hosts[1].Root($"openssl ecparam -name prime256v1 -genkey -noout -out {OnHost}etcd/peer.key");
@@ -99,7 +99,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault36_A_host_that_comes_from_another_address_gets_no_certificate_without_it()
+    public void Fault36_A_renewal_is_refused_if_the_peer_source_address_of_a_host_is_not_in_its_SANs()
     {
         string before = Hosts[1].Sha256(OnHost + "etcd/peer.crt");
         using (Hosts[1].Plant(
@@ -116,7 +116,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault40_A_certificate_for_one_use_only_is_refused_by_its_file_and_the_others_are_taken()
+    public void Fault40_A_signed_peer_certificate_without_client_usage_is_refused_and_the_others_are_imported()
     {
         string member = $" -Member {Hosts[0].Name}";
         string signed = Directory.CreateDirectory(Path.Combine(Cluster.Folder, "signed")).FullName;
@@ -154,7 +154,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void The_API_servers_client_is_renewed_and_takes_every_member_from_its_own_host()
+    public void The_API_server_certificate_is_renewed_and_checked_against_every_member_from_its_host()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         ScriptResult result = Run(Update + $" -Member {Hosts[2].Name} -Name apiserver-etcd-client").RequireNoErrors();

@@ -16,7 +16,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     [LabTheory]
     [InlineData("fast")]
     [InlineData("real")]
-    public void D1_A_restore_that_is_killed_right_after_the_survivor_stops_leaves_no_empty_cluster_and_can_be_finished(string pace)
+    public void A_restore_killed_after_the_last_member_stops_leaves_no_empty_cluster_and_can_be_finished(string pace)
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("""
@@ -39,7 +39,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D2_Rule1_No_command_bootstraps_a_cluster_again_while_most_members_have_no_data()
+    public void No_command_bootstraps_a_cluster_again_while_most_members_have_no_data()
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("ctl put kept survivor");
@@ -81,7 +81,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D2_A_member_that_starts_with_other_data_than_the_others_is_an_error()
+    public void A_member_that_starts_with_different_data_than_the_others_is_an_error()
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Hosts[0].Ctl("ctl put kept survivor; ctl put second key");
@@ -97,7 +97,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void The_guides_steps_write_the_state_new_and_all_members_can_be_switched_to_existing()
+    public void The_guide_steps_write_cluster_state_new_and_DisableBootstrap_changes_it_to_existing()
     {
         using OperatorFolder folder = OperatorFolder.BuildByGuide(clusters.Reset());
         Assert.All(Hosts, host => Assert.Equal("new", StateOf(host)));
@@ -111,7 +111,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D15_A_member_that_does_not_run_is_not_reported_as_restarted()
+    public void A_member_that_does_not_start_is_not_reported_as_restarted()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
 

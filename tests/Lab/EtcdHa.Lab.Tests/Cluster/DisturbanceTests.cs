@@ -4,13 +4,13 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Lab.Tests;
 
 /// <summary>No command stops a member that the quorum needs, even if two operators work at the same time.</summary>
-public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
+public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     // Each command would restart every member that it reaches, or remove one member.
     [LabFact]
-    public Task With_one_member_unplugged_no_command_takes_a_second() => RequireOthersUntouchedAsync(
+    public Task With_one_member_unreachable_no_command_stops_a_second_member() => RequireOthersUntouchedAsync(
         Faults.Unplugged,
         Cluster.Topology.GivingUpOn(Hosts[2]),
         "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeout 2",
@@ -18,7 +18,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
 
     [LabFact]
-    public Task With_the_etcd_ports_of_one_member_closed_no_command_takes_a_second() => RequireOthersUntouchedAsync(
+    public Task With_the_etcd_ports_of_one_member_blocked_no_command_stops_a_second_member() => RequireOthersUntouchedAsync(
         Faults.WithoutEtcdPorts,
         Cluster.Topology,
         "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
@@ -40,7 +40,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Of_two_workstations_that_restart_members_at_once_one_waits_or_is_refused()
+    public async Task Of_two_workstations_that_restart_members_at_the_same_time_one_waits_or_is_refused()
     {
         string other = Path.Combine(Cluster.Folder, Path.GetRandomFileName());
         WorkstationFiles.Copy(Cluster.Staging, other);

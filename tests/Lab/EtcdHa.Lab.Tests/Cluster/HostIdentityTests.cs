@@ -10,7 +10,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts(5);
 
     [LabFact]
-    public void D3_Rule2_No_command_touches_a_host_that_belongs_to_another_cluster_now()
+    public void No_command_changes_a_host_that_now_belongs_to_another_cluster()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         HostChangingCommands.Prepare(folder);
@@ -39,7 +39,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F01_Rule4_No_command_restarts_or_removes_a_member_whose_data_is_not_where_the_topology_says()
+    public void No_command_restarts_or_removes_a_member_whose_data_directory_differs_from_the_topology()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         HostChangingCommands.Prepare(folder);
@@ -72,7 +72,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D6_Members_that_were_repaired_start_on_their_own_data()
+    public void After_a_repair_all_members_can_be_reinstalled_on_their_own_data()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         Hosts[0].Ctl("ctl put kept always");

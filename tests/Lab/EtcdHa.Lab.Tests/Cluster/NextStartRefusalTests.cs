@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void F02_No_command_restarts_a_member_that_would_force_a_new_cluster()
+    public void No_command_restarts_a_member_that_would_force_a_new_cluster()
     {
         // The kubelet is paused, so that the manifest has the variable and the running member does not.
         const string Kubelet = "systemctl kill --kill-whom=main --signal";
@@ -25,7 +25,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void F13_A_data_disk_that_is_not_mounted_is_not_lost_data()
+    public void An_unmounted_data_disk_is_not_treated_as_lost_data()
     {
         LabHost host = Hosts[2];
         using IDisposable disk = host.Plant(

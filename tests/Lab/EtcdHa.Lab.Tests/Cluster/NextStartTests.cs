@@ -22,7 +22,7 @@ public sealed class NextStartTests : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void F01_K2_The_data_directory_is_the_host_path_of_the_volume()
+    public void The_data_directory_is_taken_from_the_host_path_of_the_volume()
     {
         const string Restored = "/var/lib/etcd.restored";
         LabHost host = Build();
@@ -69,7 +69,7 @@ public sealed class NextStartTests : IDisposable
     }
 
     [LabFact]
-    public void F02_Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
+    public void Force_new_cluster_is_reported_blocks_a_join_and_is_removed_by_an_install()
     {
         LabHost first = Build();
         LabHost[] others = [.. LabEnvironment.Hosts().Skip(1)];
@@ -85,7 +85,7 @@ public sealed class NextStartTests : IDisposable
     }
 
     [LabFact]
-    public void F17_The_kubelet_of_a_Kubernetes_node_is_never_made_standalone()
+    public void The_kubelet_of_a_Kubernetes_node_is_never_made_standalone()
     {
         LabHost host = Build();
         host.Root($"""

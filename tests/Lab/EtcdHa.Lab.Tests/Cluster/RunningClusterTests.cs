@@ -13,7 +13,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     // Two members have hand-written manifests. Each gets an extra flag, because a manifest that differs only in form is not replaced.
     [LabFact]
-    public async Task Manifests_are_replaced_one_member_at_a_time_whatever_form_their_flags_have_and_no_write_fails()
+    public async Task Manifests_with_flags_in_any_form_are_replaced_one_member_at_a_time_and_no_write_fails()
     {
         string own = Hosts[0].Root($"cat {Manifest}") + "\n";
         Rewrite(Hosts[0], ManifestForms.TwoWords(WithExtraFlag(own)));
@@ -35,7 +35,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     // Each member is down for 16 s, and its old etcd keeps answering for a while after the manifest has changed.
     [LabFact]
-    public async Task A_rolling_change_waits_for_kubelets_that_are_as_slow_as_in_life_and_no_write_fails()
+    public async Task A_rolling_change_waits_for_slow_kubelets_and_no_write_fails()
     {
         const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
@@ -53,7 +53,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task A_member_that_runs_is_not_made_another_one_by_its_topology()
+    public async Task A_topology_that_would_change_the_identity_of_a_running_member_is_refused()
     {
         string[] before = [.. Hosts.Select(h => h.Processes())];
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
@@ -78,7 +78,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault42_A_member_that_does_not_come_back_gets_its_old_manifest_and_no_other_is_touched()
+    public async Task Fault42_A_member_that_fails_to_restart_gets_its_old_manifest_back_and_the_others_are_skipped()
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
@@ -92,7 +92,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault43_With_a_member_down_or_without_its_kubelet_no_other_is_disturbed()
+    public async Task Fault43_A_restart_is_refused_while_another_member_is_down_or_the_kubelet_is_stopped()
     {
         string[] others = [Hosts[0].Processes(), Hosts[1].Processes()];
         using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
@@ -132,7 +132,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void What_cannot_be_asked_counts_neither_as_healthy_nor_as_dead()
+    public void A_member_that_cannot_be_queried_counts_as_unknown()
     {
         // A member that only SSH can reach is queried through SSH. A member that nothing can reach may or may not be part of the quorum.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
@@ -151,7 +151,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault44_Beside_a_second_etcd_nobody_can_say_which_one_would_end()
+    public async Task Fault44_A_restart_is_refused_on_a_host_with_two_etcd_processes()
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
@@ -164,7 +164,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault55_A_member_added_by_others_counts_although_the_topology_does_not_have_it()
+    public async Task Fault55_A_member_that_is_not_in_the_topology_still_counts_for_the_quorum()
     {
         string endpoint = $"https://{Hosts[0].Address}:2379";
         string id = "";
@@ -196,7 +196,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Members_are_restarted_for_real_with_the_leader_moved_away_first()
+    public async Task All_members_are_restarted_without_a_failed_write_and_leadership_can_be_moved()
     {
         string[] before = [.. Hosts.Select(h => h.Root("pgrep -x etcd"))];
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
@@ -212,7 +212,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault19_With_two_of_three_lost_no_member_is_changed()
+    public void Fault19_Membership_changes_are_refused_when_two_of_three_members_are_down()
     {
         const string Out = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
         const string Back = $"mv /root/etcd.yaml {Manifest}";
@@ -230,7 +230,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     [LabFact]
     [RealStabilityPeriod]
-    public async Task Fault30_On_a_flapping_network_no_member_is_restarted_and_the_same_command_does_it_later()
+    public async Task Fault30_A_restart_is_refused_on_a_flapping_network_and_succeeds_once_the_network_is_stable()
     {
         string before = Hosts[1].Processes();
         using var end = new CancellationTokenSource();

@@ -11,7 +11,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
     [LabFact]
-    public void D7_Rule3_No_command_undoes_the_renewal_of_a_colleague()
+    public void No_command_undoes_the_renewal_of_a_colleague()
     {
         using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
         HostChangingCommands.Prepare(stale);
@@ -21,7 +21,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D7_Rule3_No_command_undoes_the_restore_of_a_colleague()
+    public void No_command_undoes_the_restore_of_a_colleague()
     {
         using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
         HostChangingCommands.Prepare(stale);
@@ -35,7 +35,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void A_stale_topology_brings_back_neither_the_CA_key_nor_a_schedule_and_restores_no_second_cluster()
+    public void A_stale_topology_cannot_bring_back_the_CA_key_or_an_old_schedule_or_restore_a_second_cluster()
     {
         using OperatorFolder colleague = OperatorFolder.Build(clusters.Reset());
         colleague.Succeed("T | Register-EtcdBackupSchedule -KeepLast 1");

@@ -33,7 +33,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     };
 
     [LabFact]
-    public void D4_Rule5_An_interrupted_restore_stops_other_commands_and_a_finished_restore_is_never_resumed()
+    public void An_interrupted_restore_blocks_other_commands_and_a_finished_restore_is_never_resumed()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         Hosts[0].Ctl("ctl put kept snapshot");
@@ -76,7 +76,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D8_Rule5_Only_the_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
+    public void Only_an_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
     {
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
         HostChangingCommands.Prepare(folder);
@@ -100,7 +100,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Rule5_An_interrupted_join_and_a_CA_rotation_are_known_on_every_workstation()
+    public void An_unfinished_join_or_CA_rotation_is_detected_from_every_workstation()
     {
         LabHost spare = LabEnvironment.Hosts(4)[3];
         string add = $"T | Add-EtcdMember infra3={spare.Address}";

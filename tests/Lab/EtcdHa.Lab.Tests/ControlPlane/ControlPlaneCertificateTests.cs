@@ -11,7 +11,7 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
     private const string Renew = "$topology | Update-EtcdCertificate -StagingPath $staging -Within 30d";
 
     [LabFact]
-    public void U1_An_expiring_API_server_certificate_is_reported_and_renewed_without_naming_the_host_again()
+    public void An_expiring_API_server_certificate_is_reported_and_renewed_without_naming_the_host_again()
     {
         LabHost controlPlane = LabEnvironment.Hosts(4)[3];
         string target = $"ubuntu@{controlPlane.Address}";

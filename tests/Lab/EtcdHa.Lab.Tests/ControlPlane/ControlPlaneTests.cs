@@ -14,7 +14,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     private string Target => $"ubuntu@{Hosts[2].Address}";
 
     [LabFact]
-    public void A_control_plane_gets_three_files_that_work_there_and_a_second_run_changes_nothing()
+    public void A_control_plane_host_gets_three_working_client_files_and_a_second_run_changes_nothing()
     {
         using var staged = new StagedTopologyFile(Cluster.Staging);
         using IDisposable removed = Hosts[2].Plant("true", "rm -rf /etc/control-plane");
@@ -34,7 +34,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void From_a_control_plane_every_member_is_asked_as_the_API_servers_client()
+    public void Every_member_is_queried_from_a_control_plane_host_with_the_API_server_certificate()
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
@@ -46,7 +46,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void What_a_control_plane_cannot_reach_is_seen_from_it_alone()
+    public void A_member_blocked_from_a_control_plane_host_is_unhealthy_only_from_that_host()
     {
         using IDisposable closed = Hosts[2].Plant(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[0].Address} tcp dport 2379 reject with tcp reset'",
@@ -60,7 +60,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_cluster_that_another_topology_founded_is_a_warning()
+    public void A_cluster_that_was_bootstrapped_with_another_token_gives_a_warning()
     {
         ScriptResult result = Run("""
             $other = $topology.Members | New-EtcdTopology -KubernetesVersion $topology.KubernetesVersion -ImageTag $topology.ImageTag -InitialClusterToken another

@@ -16,7 +16,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     private static string Update => "$topology | Update-EtcdExternalConfig -StagingPath $staging -Confirm:$false";
 
     [LabFact]
-    public void A_CA_rotation_warns_before_its_confirmation_about_an_API_server_at_which_it_would_stop()
+    public void A_CA_rotation_warns_in_advance_about_an_API_server_that_it_could_not_restart_safely()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         using IDisposable running = ApiServer.Run(Hosts[2], New);
@@ -38,7 +38,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault58_An_API_server_is_told_of_the_members_there_are_or_gets_its_old_manifest_back()
+    public void Fault58_An_API_server_gets_the_current_endpoints_or_its_old_manifest_back()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         using IDisposable running = ApiServer.Run(Hosts[2], Old);
@@ -86,7 +86,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void An_API_server_of_another_etcd_and_a_host_without_one_are_left_alone()
+    public void An_API_server_of_another_etcd_cluster_or_a_host_without_an_API_server_is_refused()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         Assert.Equal("ApiServerNotFound", IdOf(Refusal(Update)));

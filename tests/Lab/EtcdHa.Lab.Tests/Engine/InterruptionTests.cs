@@ -158,7 +158,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     }
 
     [LabFact]
-    public void The_interrupted_single_steps_of_the_guide_resume()
+    public void Interrupted_single_steps_of_the_guide_resume()
     {
         _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
         _folder.Succeed("T | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet");

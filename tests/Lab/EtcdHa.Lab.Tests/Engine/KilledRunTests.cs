@@ -11,7 +11,7 @@ public sealed class KilledRunTests(OwnClusters clusters)
     private const string Install = "T | Install-EtcdCluster -SkipHostCheck";
 
     [LabFact]
-    public void Fault23_The_lock_of_a_killed_run_names_it_and_another_workstation_resumes_after_unlocking()
+    public void Fault23_The_lock_of_a_killed_run_names_its_owner_and_another_workstation_resumes_after_unlocking()
     {
         using OperatorFolder other = KillWhileFilesArePlaced();
 

@@ -19,7 +19,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     private readonly List<string> _said = [];
 
     [LabFact]
-    public void Nothing_secret_is_said_shown_or_kept_anywhere()
+    public void No_secret_appears_in_any_output_process_log_or_file()
     {
         string work = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

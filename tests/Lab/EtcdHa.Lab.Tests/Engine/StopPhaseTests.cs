@@ -11,7 +11,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     private const string Copy = "$topology | Copy-EtcdMemberFiles -StagingPath $staging";
 
     [LabFact]
-    public void While_the_host_decides_on_the_login()
+    public void Ctrl_C_returns_while_sshd_authenticates_the_login()
     {
         // Restart sshd, because a reload returns before sshd listens again.
         using IDisposable slow = Host.Plant("""
@@ -24,7 +24,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void While_sudo_checks_a_password()
+    public void Ctrl_C_returns_and_stops_sudo_while_sudo_checks_a_password()
     {
         using IDisposable slow = Host.Plant("""
             cp /etc/pam.d/sudo /run/lab-pam-sudo
@@ -39,7 +39,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     [LabTheory]
     [InlineData("ubuntu")]
     [InlineData("operator")]
-    public void While_the_host_is_looked_at(string user)
+    public void Ctrl_C_returns_while_a_host_is_being_inspected(string user)
     {
         using IDisposable slow = Slow("systemctl", "*", 661);
         Use(user == "ubuntu"
@@ -57,7 +57,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     [LabTheory]
     [InlineData("ubuntu")]
     [InlineData("operator")]
-    public void Between_staging_and_renaming(string user)
+    public void Ctrl_C_before_the_rename_keeps_the_old_file_and_leaves_no_temporary_file_or_lock(string user)
     {
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 667);
@@ -70,7 +70,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void A_run_that_was_stopped_is_not_completed_for_the_hosts_that_had_no_step_under_way()
+    public void A_stopped_run_is_not_recorded_as_completed_on_the_idle_hosts()
     {
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 669);
@@ -86,7 +86,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void While_the_upload_stands_still()
+    public void Ctrl_C_during_a_stalled_upload_keeps_the_old_file_and_leaves_no_temporary_file()
     {
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 671);
@@ -108,7 +108,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void Between_two_renames_all_of_them_are_done()
+    public void Ctrl_C_between_two_renames_still_completes_all_renames()
     {
         using IDisposable crt = Damage();
         using IDisposable key = Damage("server.key");

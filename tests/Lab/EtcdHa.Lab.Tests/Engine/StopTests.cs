@@ -10,7 +10,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     [InlineData("$other | Test-EtcdHost -StagingPath $staging", "tcp dport 22")]
     [InlineData("$other | Copy-EtcdMemberFiles -StagingPath $staging", "tcp dport 22")]
     [InlineData("$other | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 600 -CommandTimeout 600", "tcp dport 2379")]
-    public void While_a_host_does_not_answer(string script, string drop)
+    public void Ctrl_C_returns_while_a_host_does_not_answer(string script, string drop)
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} {drop}");
         Use(new EtcdSshTarget(Host.Address, 22, "ubuntu"));
@@ -18,7 +18,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void While_sshd_accepts_connections_and_says_nothing()
+    public void Ctrl_C_returns_while_sshd_accepts_connections_but_does_not_respond()
     {
         // The connection that undoes the fault is open already, and does not need the listener.
         const string Signal = "systemctl kill --kill-whom=main ssh --signal";
@@ -32,7 +32,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     [LabTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void While_a_command_runs_on_the_host_also_when_the_connection_has_gone_dead(bool isDead)
+    public void Ctrl_C_returns_while_a_command_runs_on_the_host_even_if_the_connection_is_dead(bool isDead)
     {
         using (Host.Plant("""
             printf '[Service]\nExecStart=\nExecStart=/bin/false\n' > /etc/systemd/system/kubelet.service.d/99-broken.conf
@@ -63,7 +63,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     }
 
     [LabFact]
-    public void While_hosts_are_looked_at_and_no_probe_or_listener_is_left()
+    public void Ctrl_C_during_preflight_leaves_no_probe_file_or_listener()
     {
         // Connections between the hosts get no answer, so that the check lasts until it is stopped.
         using IDisposable closed = Host.Plant(

@@ -49,7 +49,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
     };
 
     [LabFact]
-    public void WhatIf_says_what_would_be_done_and_changes_no_file_here_or_on_a_host()
+    public void WhatIf_describes_every_change_and_writes_nothing_on_the_workstation_or_the_hosts()
     {
         string work = Path.Combine(Cluster.Folder, "what-if");
         Session.Set("work", work);
@@ -68,7 +68,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         string[] changing = [.. Run("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name").RequireNoErrors().As<string>()];
 
         // These cmdlets have nothing to do on a healthy cluster that EtcdHa manages, or need another host or an API server. Their -WhatIf
-        // is tested in MembershipTests, MemberTests, RestoreTests, UpdateTests, ExternalConfigTests and MigrationTests.
+        // is tested in MembershipTests, MemberTests, RestoreTests, RollingUpgradeTests, ExternalConfigTests and MigrationTests.
         string[] elsewhere = ["Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdExternalConfig"];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 

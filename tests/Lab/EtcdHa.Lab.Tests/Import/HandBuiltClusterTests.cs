@@ -15,7 +15,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         """;
 
     [LabFact]
-    public void F03_F05_F15_Listeners_volumes_a_WAL_directory_and_an_unprivileged_user_survive_every_operation()
+    public void Listeners_volumes_a_WAL_directory_and_an_unprivileged_user_survive_every_operation()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit(Customize + """
@@ -40,7 +40,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F03_F04_F06_Changes_that_the_topology_lacks_are_shown_and_left_alone_until_an_installation()
+    public void Manual_changes_that_the_topology_lacks_are_reported_and_kept_until_an_installation()
     {
         var cluster = new HandBuiltCluster(clusters);
         using OperatorFolder folder = cluster.Import();
@@ -65,7 +65,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F05_A_renewal_gives_a_key_that_everyone_could_read_to_the_user_of_the_running_etcd()
+    public void A_renewal_restricts_a_world_readable_key_to_the_user_that_runs_etcd()
     {
         var cluster = new HandBuiltCluster(clusters);
         using OperatorFolder folder = cluster.Import();
@@ -80,7 +80,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F11_F16_Certificates_from_an_issuing_CA_and_a_mirrored_image_need_no_CA_key()
+    public void A_cluster_with_an_intermediate_CA_and_a_mirrored_image_is_operated_without_the_CA_key()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.ShareCa();
@@ -108,7 +108,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void One_certificate_in_another_folder_keeps_its_path_subject_and_SANs()
+    public void A_shared_certificate_in_another_folder_keeps_its_path_subject_and_SANs()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.ShareCa();
@@ -133,7 +133,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F07_With_authentication_an_error_gives_the_etcdctl_commands_and_then_every_operation_works()
+    public void With_etcd_authentication_the_error_gives_the_etcdctl_commands_that_make_all_operations_work()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Hosts[0].Ctl("ctl user add root:secret; ctl user grant-role root root; ctl auth enable");
@@ -150,7 +150,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F09_Without_SSH_forwarding_the_import_uses_a_listener_that_it_can_reach()
+    public void Without_SSH_forwarding_the_import_uses_a_listener_that_it_can_reach()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m");
@@ -168,7 +168,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F18_A_cluster_with_expired_certificates_and_a_dead_host_is_imported_renewed_and_repaired()
+    public void A_cluster_with_expired_certificates_and_a_dead_host_is_imported_renewed_and_repaired()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.ShareCa();
@@ -189,7 +189,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F19_etcd_under_systemd_is_imported_read_only()
+    public void Etcd_under_systemd_is_imported_read_only()
     {
         var cluster = new HandBuiltCluster(clusters);
         using IDisposable units = cluster.RunAsService();
@@ -199,7 +199,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void F19_Stacked_etcd_is_imported_read_only()
+    public void Stacked_etcd_is_imported_read_only()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("""

@@ -9,19 +9,19 @@ namespace EtcdHa.Lab.Tests;
 public sealed class ImportClusterTests(OwnClusters clusters)
 {
     [LabFact]
-    public void A_cluster_by_the_pages_own_shell_text_is_taken_over_from_one_host()
-        => Import("v1.33.13", PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", "3.5.24-0", "3.5.16-0");
+    public void A_cluster_built_by_hand_from_the_kubeadm_guide_is_imported_from_one_host()
+        => Import("v1.33.13", KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", "3.5.24-0", "3.5.16-0");
 
     [LabFact]
     public void A_cluster_whose_kubelets_are_configured_with_flags_is_imported()
-        => Import("v1.23.17", PageCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0");
+        => Import("v1.23.17", KubeadmGuideCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0");
 
     private void Import(string kubelet, string page, string golden, string image, string tag)
     {
         string staging = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         Assert.All(hosts, host => host.Root($"/usr/lib/etcdha-lab/era {kubelet}"));
-        PageCluster.Build(hosts, page, golden, (image, tag), staging + "-keys");
+        KubeadmGuideCluster.Build(hosts, page, golden, (image, tag), staging + "-keys");
         string[] before = [.. hosts.Select(h => h.Fingerprint() + h.Processes())];
         using var session = new LabSession();
         session.Set("first", new EtcdSshTarget("ubuntu@" + hosts[1].Address) { IdentityFile = [LabEnvironment.Key], KnownHostsFile = [LabEnvironment.KnownHosts] });

@@ -15,7 +15,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     private string _folder = "";
 
     [LabFact]
-    public void W2_D7_Files_are_edited_in_place_and_refreshed_after_a_renewal_and_a_rename()
+    public void Files_are_edited_in_place_and_refreshed_after_a_renewal_and_a_rename()
     {
         Build();
         Run($"{Colleague} | Update-EtcdCertificate -AddSan etcd.example.org");
@@ -53,7 +53,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void D7_A_refresh_follows_a_CA_rotation_and_a_restore_without_a_running_etcd()
+    public void A_refresh_follows_a_CA_rotation_and_a_restore_without_a_running_etcd()
     {
         Build();
         string oldKey = File.ReadAllText($"{_folder}/mine/etcd-staging/pki/etcd/ca.key");

@@ -13,7 +13,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
     [InlineData("v1.32.13", "3.5.16", "v1beta4", "RSA-3072", "path: /livez")]
     [InlineData("v1.33.13", "3.5.16", "v1beta4", "ECDSA-P256", "path: /livez")]
-    public void Of_another_time_and_with_another_kind_of_key(string kubernetes, string etcd, string api, string key, string probe)
+    public void A_cluster_is_built_for_each_Kubernetes_version_and_key_algorithm(string kubernetes, string etcd, string api, string key, string probe)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
 
@@ -24,7 +24,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void IPv6_members_with_ports_and_folders_of_their_own_choice()
+    public void A_cluster_is_built_with_IPv6_addresses_and_custom_ports_and_folders()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts6();
 
@@ -48,7 +48,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     [LabTheory]
     [InlineData(1)]
     [InlineData(5)]
-    public void Of_another_size(int members)
+    public void A_cluster_of_one_or_five_members_is_built(int members)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
 
@@ -59,7 +59,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
 
     // The topology lists three of five members. The quorum follows etcd's member list, so a removed member does not count.
     [LabFact]
-    public void A_topology_that_forgot_members_does_not_take_one_that_is_needed()
+    public void The_quorum_guard_counts_the_members_of_the_cluster_when_the_topology_lacks_some()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         string staging = clusters.Reset();

@@ -10,20 +10,20 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public Task A_host_without_its_cable_answers_nobody() => RequireAsync(Faults.Unplugged, healthy: 2, processes: 1, hasSsh: false);
+    public Task An_unplugged_host_answers_neither_etcd_nor_SSH() => RequireAsync(Faults.Unplugged, healthy: 2, processes: 1, hasSsh: false);
 
     [LabFact]
-    public Task Ssh_can_be_refused_while_etcd_is_healthy() => RequireAsync(Faults.WithoutSsh, healthy: 3, processes: 1, hasSsh: false);
+    public Task SSH_can_be_blocked_while_etcd_is_healthy() => RequireAsync(Faults.WithoutSsh, healthy: 3, processes: 1, hasSsh: false);
 
     [LabFact]
-    public Task Etcd_can_be_out_of_reach_while_ssh_works() => RequireAsync(Faults.WithoutEtcdPorts, healthy: 2, processes: 1, hasSsh: true);
+    public Task Etcd_can_be_blocked_while_SSH_works() => RequireAsync(Faults.WithoutEtcdPorts, healthy: 2, processes: 1, hasSsh: true);
 
     [LabFact]
     public Task A_second_etcd_runs_beside_the_members()
         => RequireAsync(host => Faults.SecondEtcd(host, Cluster.Topology.ImageTag!), healthy: 3, processes: 2, hasSsh: true);
 
     [LabFact]
-    public void A_member_can_be_added_behind_the_modules_back()
+    public void A_member_can_be_added_with_etcdctl_outside_the_module()
     {
         string id = Etcdctl.AddMember(Host, Cluster.Topology, "infra9", "https://10.0.0.15:2380");
 
@@ -31,7 +31,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task A_kubelet_as_in_life_leaves_the_host_without_etcd_for_a_while()
+    public async Task A_realistically_slow_kubelet_leaves_the_host_without_etcd_during_a_restart()
     {
         using IDisposable slow = Faults.KubeletAsInLife(Host);
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
@@ -48,7 +48,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     [InlineData(nameof(ManifestForms.OneDash), "^etcd .*-name=infra1 ")]
     [InlineData(nameof(ManifestForms.Environment), "^etcd $")]
     [InlineData(nameof(ManifestForms.ConfigurationFile), "^etcd --config-file=/etc/etcd/etcd.conf.yaml $")]
-    public void A_manifest_in_another_form_makes_the_same_member(string form, string command)
+    public void A_manifest_in_another_form_starts_the_same_member(string form, string command)
     {
         string manifest = Host.Root("cat " + Manifest) + "\n";
         string other = form switch

@@ -10,7 +10,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     private static readonly string[] Leaves = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"];
 
     [LabFact]
-    public void The_page_s_lists_are_there_with_root_s_ownership_and_kubeadm_s_modes_and_nothing_else()
+    public void The_hosts_have_exactly_the_files_of_the_kubeadm_guide_with_its_owners_and_modes()
     {
         Assert.All(Hosts, host =>
         {
@@ -26,13 +26,13 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Manifest_and_data_directory_are_root_s_alone_and_the_manifest_folder_holds_nothing_else()
+    public void The_manifest_and_data_directory_are_private_to_root_and_no_other_manifest_exists()
         => Assert.All(Hosts, host => Assert.Equal(
             "600 root:root f /etc/kubernetes/manifests/etcd.yaml\n700 root:root d /var/lib/etcd",
             host.Root("find /etc/kubernetes/manifests -mindepth 1 -printf '%m %u:%g %y %p\\n'; find /var/lib/etcd -maxdepth 0 -printf '%m %u:%g %y %p\\n'")));
 
     [LabFact]
-    public void The_SSH_user_s_home_has_the_kubeadm_configuration_and_nothing_else()
+    public void The_home_folder_of_the_SSH_user_has_only_the_kubeadm_configuration()
         => Assert.All(Hosts, host =>
         {
             Assert.Equal(
@@ -46,7 +46,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         });
 
     [LabFact]
-    public void No_staging_directory_and_no_private_key_is_left_anywhere_but_in_the_certificates_directory()
+    public void No_temporary_directory_is_left_and_private_keys_exist_only_in_the_certificates_directory()
         => Assert.All(Hosts, host =>
         {
             Assert.Empty(host.Root("find / -xdev -name '.etcdha*' -not -path '/proc/*'"));
@@ -54,7 +54,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         });
 
     [LabFact]
-    public void Files_on_the_hosts_are_those_of_the_staging_folder()
+    public void Files_on_the_hosts_match_the_staging_folder()
         => Assert.All(Hosts, host =>
         {
             string pki = Path.Combine(Cluster.Staging, host.Name, "pki");
@@ -66,7 +66,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         });
 
     [LabFact]
-    public void Openssl_verifies_every_certificate_for_its_purpose_and_every_key_belongs_to_its_certificate()
+    public void OpenSSL_verifies_every_certificate_for_its_purpose_and_every_key_matches_its_certificate()
         => Assert.All(Hosts, host => host.Root("""
             cd /etc/kubernetes/pki
             for leaf in etcd/server etcd/peer; do openssl verify -purpose sslserver -CAfile etcd/ca.crt "$leaf.crt"; done
@@ -84,7 +84,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("etcd/peer", "TLS Web Server Authentication, TLS Web Client Authentication", true)]
     [InlineData("etcd/healthcheck-client", "TLS Web Client Authentication", false)]
     [InlineData("apiserver-etcd-client", "TLS Web Client Authentication", false)]
-    public void Openssl_prints_the_names_and_usages_kubeadm_gives_and_the_dates_we_report(string leaf, string usage, bool hasNames)
+    public void OpenSSL_shows_the_kubeadm_SANs_and_key_usages_and_the_dates_that_the_module_reports(string leaf, string usage, bool hasNames)
     {
         // Read the current certificates, because another test renews one.
         IReadOnlyList<EtcdCertificateSet> sets = Run<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -StagingPath $staging");
@@ -113,7 +113,7 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Every_file_passes_the_module_s_own_check()
+    public void Every_file_passes_Test_EtcdMemberFiles()
     {
         Assert.Equal(Hosts.Count, Cluster.Built.Checks.Select(c => c.Member.Name).Distinct().Count());
         Assert.All(Cluster.Built.Checks, c => Assert.True(c.Passed, $"{c.HostName} {c.Path}: {string.Join(", ", c.Findings)}"));

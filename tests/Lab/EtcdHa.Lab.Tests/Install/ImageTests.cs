@@ -9,7 +9,7 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
     private const string Other = "3.5.16-0";
 
     [LabFact]
-    public void What_the_kubelet_has_pulled_is_left_alone()
+    public void An_image_that_is_already_present_is_not_pulled_again()
         => Assert.All(Run<EtcdHostImage>("$topology | Install-EtcdImage"), row => Assert.Equal((EtcdChange.Unchanged, "crictl"), (row.Status, row.Tool)));
 
     [LabFact]
@@ -28,7 +28,7 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault25_An_image_the_registry_does_not_have_is_an_error_with_the_programs_last_words()
+    public void Fault25_An_image_missing_from_the_registry_is_an_error_with_the_output_of_crictl()
     {
         Session.Set("unknown", Cluster.Topology with { ImageTag = "3.5.999-0" });
 

@@ -31,7 +31,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[0];
 
     [LabFact]
-    public void Fault27_Hosts_without_kubeadm_are_errors_that_say_so_and_nothing_is_changed()
+    public void Fault27_Each_host_without_kubeadm_is_an_error_and_nothing_is_changed()
     {
         string[] before = [.. Hosts.Select(h => h.Fingerprint())];
         Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging -Generator Kubeadm"));
@@ -43,7 +43,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Kubeadm_on_the_host_writes_the_manifest_of_the_copied_configuration_and_etcd_restarts_behind_the_quorum_guard()
+    public void The_Kubeadm_generator_writes_the_manifest_on_the_host_and_the_member_is_healthy_afterwards()
     {
         using (Host.Plant(Plant, Undo))
         {
@@ -69,7 +69,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_host_tells_the_image_of_a_Kubernetes_that_is_newer_than_this_module()
+    public void Kubeadm_on_a_host_reports_the_image_of_a_Kubernetes_version_that_the_module_does_not_know()
     {
         using (Host.Plant(Plant, Undo))
         {
@@ -81,7 +81,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_kubeadm_that_fails_is_an_error_with_what_it_said()
+    public void A_kubeadm_failure_is_an_error_that_includes_its_output()
     {
         using (Host.Plant($"{Plant}\nprintf '#!/bin/sh\\n[ \"$1\" = version ] && exec echo v1.33.13\\necho the planted fault >&2; exit 2\\n' > /usr/local/bin/kubeadm", Undo))
         {

@@ -24,7 +24,7 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void Every_kubelet_gets_the_files_of_its_time_keeps_them_and_refuses_another_cgroup_driver()
+    public void Each_kubelet_version_gets_its_own_configuration_and_a_wrong_cgroup_driver_is_refused()
     {
         clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(Eras.Length);

@@ -15,7 +15,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         => Host.Plant($"cp -a {Pki} /run/lab-saved-pki\n{script}", $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
 
     [LabFact]
-    public void Every_fault_is_named_keeps_the_manifest_out_and_is_mended_by_one_copy()
+    public void Every_file_fault_is_reported_blocks_the_manifest_and_is_repaired_by_one_copy()
     {
         using IDisposable fault = Plant($"""
             cd {Pki}/etcd
@@ -35,7 +35,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault10_Another_member_s_key_is_named_and_mended()
+    public void Fault10_The_key_of_another_member_is_reported_and_repaired()
     {
         using IDisposable fault = Plant("");
         Host.Write($"{Pki}/etcd/server.key", File.ReadAllText(Staged(Hosts[2], "etcd/server.key")));
@@ -43,7 +43,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault10_Another_member_s_certificate_is_named_and_mended()
+    public void Fault10_The_certificate_of_another_member_is_reported_and_repaired()
     {
         using IDisposable fault = Plant("");
         Host.Write($"{Pki}/etcd/server.crt", File.ReadAllText(Staged(Hosts[2], "etcd/server.crt")));
@@ -52,7 +52,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault12_An_expired_certificate_is_named_and_mended()
+    public void Fault12_An_expired_certificate_is_reported_and_repaired()
     {
         using IDisposable fault = Plant("");
         Host.Write($"{Pki}/etcd/server.crt", Reissued.By(Cluster.Staging, Staged(Host, "etcd/server"), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1)));
@@ -60,7 +60,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault14_A_certificate_of_another_authority_is_named_and_mended()
+    public void Fault14_A_certificate_from_another_CA_is_reported_and_repaired()
     {
         string foreign = ForeignStaging();
         using IDisposable fault = Plant("");
@@ -72,7 +72,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData("etcd/ca.key", "the CA's key must not be on this host")]
     [InlineData("etcd/server.key.bak", "unexpected file")]
-    public void A_file_that_must_not_be_there_is_named(string path, string finding)
+    public void An_unexpected_file_is_reported(string path, string finding)
     {
         using IDisposable fault = Plant($"cp {Pki}/etcd/server.key {Pki}/{path}");
 
@@ -84,7 +84,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void With_ExcludeCaKey_the_first_host_must_not_have_it_either()
+    public void With_ExcludeCaKey_a_CA_key_on_the_first_host_is_reported()
     {
         Session.Set("topology", Cluster.Topology with { CaKeyHost = EtcdTopology.NoCaKeyHost });
         EtcdFileCheck wrong = Assert.Single(Run<EtcdFileCheck>(Check), c => !c.Passed);
@@ -92,7 +92,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault14_A_host_with_another_authority_is_refused_without_Force_and_the_others_go_on()
+    public void Fault14_A_host_with_another_CA_is_refused_without_ReplaceCa_and_the_other_hosts_continue()
     {
         string foreign = File.ReadAllText(Path.Combine(ForeignStaging(), "pki/etcd/ca.crt"));
         using IDisposable fault = Plant("");

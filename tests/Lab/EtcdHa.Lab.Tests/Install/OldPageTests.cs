@@ -5,10 +5,10 @@ namespace EtcdHa.Lab.Tests;
 
 /// <summary>Runs the example script for the kubeadm guide of Kubernetes 1.13, on hosts with that kubelet version.</summary>
 [Collection<OwnCluster>]
-public sealed class OldPageTests(OwnClusters clusters)
+public sealed class OldGuideTests(OwnClusters clusters)
 {
     [LabFact]
-    public void The_example_of_the_old_page_ends_with_cluster_is_healthy()
+    public void The_example_script_for_the_old_kubeadm_guide_builds_a_healthy_cluster()
     {
         string staging = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

@@ -13,7 +13,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void A_plan_writes_nothing_and_after_the_installation_nothing_is_left_to_plan_or_to_compare()
+    public void A_plan_writes_nothing_and_is_empty_after_the_installation()
     {
         IReadOnlyList<LabHost> hosts = Begin();
         string[] before = Fingerprints(hosts);
@@ -46,7 +46,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     }
 
     [LabFact]
-    public void A_changed_flag_restarts_one_member_at_a_time_and_never_are_two_down()
+    public void A_changed_flag_restarts_one_member_at_a_time()
     {
         IReadOnlyList<LabHost> hosts = Begin();
         Assert.Equal(EtcdRunOutcome.Completed, One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
@@ -88,7 +88,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
 
     // Fault 2: a host that goes down midway.
     [LabFact]
-    public void A_host_that_is_cut_midway_leaves_a_partial_run_with_a_quorum_and_the_next_run_finishes_it()
+    public void A_power_cut_during_an_install_gives_a_partial_run_with_quorum_and_the_next_run_finishes_it()
     {
         Begin();
         _session.Set("lab", Environment.GetEnvironmentVariable("ETCDHA_LAB_COMMAND"));

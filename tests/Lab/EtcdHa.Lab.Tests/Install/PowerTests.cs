@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void With_one_host_off_two_of_three_are_healthy_and_one_row_says_why_until_it_is_on_again()
+    public void A_powered_off_host_is_the_only_unhealthy_endpoint_until_it_is_on_again()
     {
         LabHost off = Hosts[2];
         LabEnvironment.Lab("off", off.Name);
@@ -34,7 +34,7 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_host_whose_power_is_cut_right_after_the_procedure_comes_back_with_whole_files_and_its_member_rejoins()
+    public void After_a_power_cut_right_after_the_install_the_files_are_complete_and_the_member_rejoins()
     {
         LabHost host = Hosts[1];
         string memberId = Cluster.Built.Health.Single(h => h.Member!.Name == host.Name).MemberId!;

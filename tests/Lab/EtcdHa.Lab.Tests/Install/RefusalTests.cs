@@ -11,22 +11,22 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public void A_host_that_is_not_there()
+    public void A_host_that_does_not_exist_is_refused_as_unreachable()
         => RequireRefused(new EtcdSshTarget("10.0.0.99", 22, "ubuntu"), "SshHostUnreachable");
 
     [LabFact]
-    public void A_host_without_sshd_on_the_port()
+    public void A_host_without_sshd_on_the_port_is_refused_as_unreachable()
         => RequireRefused(new EtcdSshTarget(Host.Address, 23, "ubuntu"), "SshHostUnreachable");
 
     [LabFact]
-    public void A_host_that_does_not_answer_in_time()
+    public void A_host_that_does_not_answer_is_refused_with_a_connect_timeout()
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
         RequireRefusedByAll(new EtcdSshTarget(Host.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(2) }, "SshConnectTimeout");
     }
 
     [LabFact]
-    public void Fault07_A_host_that_refuses_the_key()
+    public void Fault07_A_host_that_rejects_the_SSH_key_is_an_authentication_error()
     {
         string key = Path.Combine(Cluster.Folder, "another-key");
         File.Delete(key);
@@ -35,11 +35,11 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_host_whose_key_is_unknown()
+    public void A_host_whose_key_is_unknown_is_refused()
         => RequireRefused(new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [KnownHosts("none", "")] }, "SshHostKeyUnknown");
 
     [LabFact]
-    public void Fault07_A_host_whose_key_has_changed()
+    public void Fault07_A_host_whose_key_has_changed_is_refused()
     {
         string others = KnownLine(Hosts[2]);
         string file = KnownHosts("changed", $"{Host.Address} {others[(others.IndexOf(' ', StringComparison.Ordinal) + 1)..]}\n");
@@ -59,11 +59,11 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_host_whose_sudo_wants_a_password()
+    public void A_host_whose_sudo_needs_a_password_is_refused_without_one()
         => RequireRefused(new EtcdSshTarget(Host.Address, 22, "operator"), "SudoPasswordRequired");
 
     [LabFact]
-    public void A_host_with_a_pinned_key_is_worked_on_without_known_hosts()
+    public void A_host_with_a_pinned_key_needs_no_known_hosts_entry()
     {
         Use(new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [KnownHosts("none", "")], HostKeyFingerprint = Fingerprint(Host) });
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);

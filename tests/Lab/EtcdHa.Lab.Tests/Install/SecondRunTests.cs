@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class SecondRunTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void A_second_run_of_the_whole_procedure_changes_nothing_and_restarts_nothing()
+    public void A_second_run_of_all_guide_steps_changes_nothing_and_restarts_nothing()
     {
         string[] hosts = [.. Hosts.Select(h => h.Fingerprint())];
         string[] processes = [.. Hosts.Select(h => h.Processes())];

@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// A cluster built without the module, with the shell commands of the kubeadm guide. OpenSSL creates the certificates, and the manifests
 /// are golden files that a real kubeadm wrote.
 /// </summary>
-internal static class PageCluster
+internal static class KubeadmGuideCluster
 {
     /// <summary>The guide since Kubernetes 1.27: a configuration file in the drop-in folder.</summary>
     public const string ConfigurationFile = """

@@ -8,7 +8,7 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [LabFact]
-    public async Task A_database_is_defragmented_while_etcd_runs_or_is_stopped_for_it_and_no_write_fails()
+    public async Task Online_and_offline_defragmentation_fail_no_write()
     {
         const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);

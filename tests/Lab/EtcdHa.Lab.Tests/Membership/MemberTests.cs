@@ -33,7 +33,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task The_leader_is_stopped_stays_so_over_a_reboot_and_is_started_by_another_workstation_and_no_write_fails()
+    public async Task A_stopped_leader_stays_stopped_after_a_reboot_and_can_be_started_from_another_workstation()
     {
         const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
         EtcdMemberStatus leader = Members().Single(m => m.Role == EtcdMemberRole.Leader);
@@ -70,7 +70,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void K1_A_member_in_the_crash_back_off_is_started_without_waiting_for_the_kubelet()
+    public void A_member_in_the_crash_back_off_is_started_without_waiting_for_the_kubelet()
     {
         const string Plant = "cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid)";
         const string Crash = $"{Plant}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";

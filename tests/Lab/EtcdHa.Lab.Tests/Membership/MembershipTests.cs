@@ -118,7 +118,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault56_A_member_gets_another_address_that_all_reach_and_another_name_and_no_write_fails()
+    public async Task Fault56_A_member_moves_to_a_reachable_address_and_is_renamed_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         const string Address = "10.0.0.57";
@@ -151,7 +151,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault18_A_host_that_was_cut_is_replaced_by_itself_wiped_or_by_another_and_no_write_fails()
+    public async Task Fault18_A_member_is_repaired_on_its_wiped_host_or_on_a_new_host_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -185,7 +185,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault20_A_learner_that_never_starts_is_taken_out_again_and_the_next_one_joins()
+    public async Task Fault20_A_learner_that_never_starts_is_removed_and_the_next_attempt_joins()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -206,7 +206,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault51_A_learner_that_somebody_started_with_a_wrong_initial_cluster_is_told_and_repaired()
+    public async Task Fault51_A_learner_with_a_wrong_initial_cluster_is_reported_and_repaired()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out string staging);
@@ -231,7 +231,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
     // All three members of the topology are healthy, and the quorum needs each of them.
     [LabFact]
-    public async Task With_five_voters_for_a_topology_of_three_and_the_other_two_down_no_member_is_disturbed()
+    public async Task No_member_is_restarted_while_two_of_five_voters_are_down_and_missing_from_the_topology()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5), known = [.. hosts.Take(3)];
         using LabSession session = Begin(hosts, out string staging);
@@ -253,7 +253,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     // The members hang in turn for longer than an election takes.
     [LabFact]
     [RealStabilityPeriod]
-    public void Fault45_While_one_leader_after_the_other_hangs_no_member_is_restarted()
+    public void Fault45_No_member_is_restarted_while_each_new_leader_hangs()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out _);
@@ -275,7 +275,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault80_Members_that_compact_all_the_time_under_a_writer_are_never_said_to_differ()
+    public async Task Fault80_Constant_compaction_under_writes_is_never_reported_as_inconsistent_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out string staging, "-ExtraArg auto-compaction-retention=300ms");
@@ -290,7 +290,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault52_A_learner_on_a_slow_way_votes_only_once_it_has_the_data()
+    public async Task Fault52_A_learner_on_a_slow_link_is_promoted_only_after_it_has_the_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -313,7 +313,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Fault79_A_member_with_other_data_gets_the_others_and_the_alarm_is_cleared()
+    public void Fault79_A_member_with_corrupt_data_is_repaired_and_the_alarm_is_cleared()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
         using LabSession session = Begin(hosts, out _, "-ExtraArg experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");

@@ -43,7 +43,7 @@ public sealed class MigrationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void An_undo_restores_the_control_plane_even_if_an_old_member_was_already_stopped_and_a_new_one_is_lost()
+    public void An_undo_restores_the_control_plane_even_with_an_old_member_stopped_and_a_new_member_lost()
     {
         using var cluster = new StackedCluster(clusters.Reset());
         OperatorFolder folder = cluster.Folder;

@@ -8,7 +8,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public void A_cluster_that_runs_passes_by_its_own_etcd_and_nothing_is_touched()
+    public void A_running_cluster_passes_preflight_and_nothing_is_changed()
     {
         string[] files = [.. Hosts.Select(h => h.Fingerprint())];
         string[] processes = [.. Hosts.Select(h => h.Processes())];
@@ -27,7 +27,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault26_A_cgroup_driver_that_was_flipped_is_found_before_a_restart_would()
+    public void Fault26_A_changed_cgroup_driver_of_the_runtime_is_an_error()
     {
         using IDisposable flipped = Host.Plant("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
@@ -36,7 +36,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault26_A_configured_kubelet_that_does_not_run()
+    public void Fault26_A_configured_kubelet_that_is_not_running_is_an_error()
     {
         using IDisposable stopped = Host.Plant("systemctl stop kubelet", "systemctl start kubelet");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
@@ -44,7 +44,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault14_The_ca_of_another_cluster_on_one_host()
+    public void Fault14_The_CA_of_another_cluster_on_a_host_is_an_error()
     {
         const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
         using IDisposable other = Host.Plant($"cp -p {Path} /root/ca.crt.kept", $"mv /root/ca.crt.kept {Path}");

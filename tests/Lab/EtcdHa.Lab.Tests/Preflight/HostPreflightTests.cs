@@ -27,7 +27,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public void Hosts_of_the_lab_are_fit_and_nothing_of_them_changes()
+    public void Clean_hosts_pass_preflight_and_are_not_changed()
     {
         string[] before = [.. _hosts.Select(h => h.Root("find /etc/kubernetes /var/lib/etcd /var/lib/kubelet /home /etc/systemd 2>/dev/null | sort"))];
 
@@ -47,7 +47,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault01_A_host_that_is_down_is_one_row_and_the_others_have_all_of_theirs()
+    public void Fault01_An_unreachable_host_is_one_error_and_the_other_hosts_are_still_checked()
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
         EtcdTopology topology = _session.Get<EtcdTopology>("topology").Single();
@@ -65,14 +65,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("size=1m")]
     [InlineData("size=8g,nr_inodes=20")]
-    public void Fault04_A_full_disk(string options)
+    public void Fault04_A_full_disk_is_an_error(string options)
     {
         using IDisposable full = Host.Plant($"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd; rmdir /var/lib/etcd");
         Assert.Equal("/var/lib/etcd", OnlyError(EtcdHostCheckKind.DiskSpace).Target);
     }
 
     [LabFact]
-    public void Fault05_A_read_only_directory()
+    public void Fault05_A_read_only_directory_is_an_error()
     {
         using IDisposable readOnly = Host.Plant(
             "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; mount -o remount,bind,ro /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -r /etc/kubernetes");
@@ -80,14 +80,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault08_A_clock_ten_minutes_ahead()
+    public void Fault08_A_clock_that_is_ten_minutes_ahead_is_an_error()
     {
         using IDisposable skewed = Host.Plant("printf '#!/bin/sh\\nexec /usr/bin/date -d \"+10 minutes\" \"$@\"\\n' > /usr/local/bin/date; chmod 755 /usr/local/bin/date", "rm -f /usr/local/bin/date");
         Assert.InRange((TimeSpan)OnlyError(EtcdHostCheckKind.Clock).Value!, TimeSpan.FromSeconds(590), TimeSpan.FromSeconds(610));
     }
 
     [LabFact]
-    public void Fault09_Data_left_by_another_cluster_is_named_with_its_ids()
+    public void Fault09_Data_left_by_another_cluster_is_an_error_that_shows_its_IDs()
     {
         using IDisposable stale = Host.Plant($"""
             mkdir -p /var/lib/etcd
@@ -104,7 +104,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault11_A_backup_in_the_manifest_folder()
+    public void Fault11_A_backup_copy_of_the_etcd_manifest_in_the_manifest_folder_is_an_error()
     {
         using IDisposable backup = Host.Plant(
             "mkdir -p /etc/kubernetes/manifests; printf 'kind: Pod\\nmetadata:\\n  name: etcd\\n' > /etc/kubernetes/manifests/etcd.yaml.bak; echo 'kind: Pod' > /etc/kubernetes/manifests/other.yaml", "rm -rf /etc/kubernetes");
@@ -117,7 +117,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("", new[] { "infra0", "infra2" })]
     [InlineData("ip saddr 10.0.0.6", new[] { "infra0" })]
-    public void Fault16_A_port_that_is_closed_in_one_direction(string from, string[] blocked)
+    public void Fault16_A_peer_port_that_is_blocked_in_one_direction_is_an_error_for_each_blocked_member(string from, string[] blocked)
     {
         using IDisposable closed = Host.Plant(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test in {{ type filter hook input priority 0; }}; add rule ip etcdha_test in {from} tcp dport 2380 drop'",
@@ -132,7 +132,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault17_A_port_that_a_unit_holds_is_named_with_it_and_two_etcds_are_seen()
+    public void Fault17_A_port_in_use_is_reported_with_the_unit_or_the_other_etcd_that_holds_it()
     {
         using IDisposable squatter = Host.Plant("systemd-run --quiet --collect --unit=squatter busybox nc -ll -p 2379 -e cat", "systemctl stop squatter");
         using IDisposable etcd = _hosts[2].Plant(
@@ -148,7 +148,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault25_An_image_that_is_not_there_warns_and_passes_once_it_is_pulled()
+    public void Fault25_A_missing_image_is_a_warning_and_passes_once_it_is_pulled()
     {
         Assert.Equal(3, Check().Count(r => r is { Check: EtcdHostCheckKind.Image, Severity: EtcdCheckSeverity.Warning }));
         using (Host.Plant(
@@ -169,14 +169,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("systemctl mask kubelet", "systemctl unmask kubelet", "KubeletMasked")]
     [InlineData("mv /usr/bin/kubelet /usr/bin/kubelet.away", "mv /usr/bin/kubelet.away /usr/bin/kubelet", "KubeletBinaryNotFound")]
-    public void Fault26_No_kubelet_to_configure(string fault, string undo, string errorId)
+    public void Fault26_A_masked_or_missing_kubelet_is_an_error(string fault, string undo, string errorId)
     {
         using IDisposable broken = Host.Plant(fault + " 2>/dev/null", undo + " 2>/dev/null");
         Assert.Equal(errorId, OnlyError(EtcdHostCheckKind.Kubelet).ErrorId);
     }
 
     [LabFact]
-    public void Fault27_kubeadm_is_missed_only_where_it_is_to_write_the_manifest()
+    public void Fault27_Missing_kubeadm_is_an_error_only_with_the_Kubeadm_generator()
     {
         Assert.All(Check().Where(r => r.Check == EtcdHostCheckKind.Kubeadm), r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
         using IDisposable other = Host.Plant("printf '#!/bin/sh\\necho v1.30.14\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm", "rm -f /usr/local/bin/kubeadm");

@@ -30,7 +30,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Two_operators_get_the_same_UID_and_it_survives_a_restore_from_the_one_member_that_kept_its_data()
+    public void Two_operators_get_the_same_UID_and_it_survives_a_restore_from_the_last_member_with_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using var folder = OperatorFolder.Build(clusters.Reset());
@@ -55,7 +55,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void A_cluster_that_was_filled_by_hand_from_the_snapshot_of_another_keeps_a_UID_of_its_own()
+    public void A_cluster_restored_by_hand_from_the_snapshot_of_another_keeps_its_own_UID()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string root = clusters.Reset();
@@ -80,7 +80,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void A_safety_snapshot_survives_a_data_loss_and_is_advised_and_a_loss_is_accepted_only_while_there_is_one()
+    public void A_safety_snapshot_survives_a_data_loss_and_is_the_advised_restore_source()
     {
         LabHost[] hosts = [.. LabEnvironment.Hosts()];
         using var folder = OperatorFolder.BuildByGuide(clusters.Reset());
@@ -105,7 +105,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
 
     // Shortened from seed 729820129 of the sequence test.
     [LabFact]
-    public void A_survivor_that_the_member_list_of_an_empty_bootstrap_lacks_is_the_source_of_the_advised_restore()
+    public void After_an_empty_bootstrap_the_advice_restores_from_a_survivor_that_is_not_in_the_member_list()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using var folder = OperatorFolder.BuildByGuide(clusters.Reset());

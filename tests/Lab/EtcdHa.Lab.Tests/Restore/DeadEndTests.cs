@@ -34,7 +34,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Wiped_hosts_that_a_restore_leaves_do_not_start_a_second_cluster()
+    public void Wiped_hosts_that_a_restore_leaves_out_do_not_start_a_second_cluster()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using var folder = OperatorFolder.BuildByGuide(clusters.Reset());

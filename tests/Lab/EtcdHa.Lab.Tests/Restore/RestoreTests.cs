@@ -15,7 +15,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts() : [];
 
     [LabFact]
-    public void Fault19_Two_of_three_lost_their_data_and_the_survivor_gives_it_to_all_and_not_while_a_quorum_is_there()
+    public void Fault19_A_cluster_is_restored_from_the_survivor_only_after_its_quorum_is_permanently_lost()
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept survivor");
@@ -61,7 +61,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Faults73_74_All_lost_their_data_and_a_restore_of_a_snapshot_that_was_killed_at_the_second_host_is_gone_on_with_by_another_workstation()
+    public void Faults73_74_A_killed_snapshot_restore_after_total_data_loss_is_resumed_from_another_workstation()
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept snapshot");
@@ -102,7 +102,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Fault75_An_etcd_that_cannot_raise_revisions_restores_only_where_that_is_wanted()
+    public void Fault75_An_etcd_that_cannot_bump_revisions_is_restored_only_with_AllowOldRevision()
     {
         EtcdTopology topology = Begin("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
         Etcdctl(topology, "put kept survivor");
@@ -120,7 +120,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Two_hosts_are_cut_and_wiped_and_a_snapshot_is_restored_without_one_of_them_and_then_again_with_higher_revisions()
+    public void A_snapshot_is_restored_without_a_lost_member_and_a_second_restore_has_higher_revisions()
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept snapshot");
@@ -158,7 +158,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void U4_A_topology_that_lists_only_the_survivor_is_restored()
+    public void A_topology_that_lists_only_the_survivor_is_restored()
     {
         EtcdTopology topology = Begin();
         Etcdctl(topology, "put kept survivor");

@@ -112,7 +112,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    public void After_a_rollback_from_a_backup_folder_the_old_folder_is_only_told_to_refresh()
+    public void After_a_rollback_into_a_new_folder_the_only_advice_for_the_old_folder_is_to_refresh()
     {
         Install();
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
@@ -158,7 +158,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     }
 
     [LabFact]
-    public void U4_Bring_back_the_last_member()
+    public void Bring_back_the_last_member()
     {
         using IDisposable apiServer = InstallAndBackUp();
         try

@@ -71,7 +71,7 @@ public abstract class RunbookTest : IDisposable
     {
         ControlPlane.Root($"""
             mkdir -p /etc/systemd/system/kubelet.service.d /etc/kubernetes/manifests
-            {PageCluster.ConfigurationFile}
+            {KubeadmGuideCluster.ConfigurationFile}
             systemctl daemon-reload
             systemctl restart kubelet
             """);

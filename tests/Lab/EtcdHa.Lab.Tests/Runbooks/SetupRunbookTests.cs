@@ -30,7 +30,7 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
     public void Take_over_an_existing_cluster()
     {
         Assert.All(Members, host => host.Root("/usr/lib/etcdha-lab/era v1.32.13"));
-        PageCluster.Build(Members, PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
+        KubeadmGuideCluster.Build(Members, KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
         Members[0].Ctl("ctl put kept original --command-timeout=30s");
         string keys = $"{Workstation.Home}/keys/infra0/pki";
         ControlPlane.Root($"mkdir -p {Pki}/etcd");

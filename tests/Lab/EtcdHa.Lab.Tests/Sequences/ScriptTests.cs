@@ -27,7 +27,7 @@ public sealed partial class ScriptTests
     }
 
     [Fact]
-    public void A_seed_determines_its_script_and_the_printed_script_can_be_read_again()
+    public void A_seed_determines_its_script_and_the_printed_script_can_be_parsed_again()
     {
         string text = Generate(1, steps: 100).ToString();
 

@@ -31,7 +31,7 @@ public sealed class SequenceTests(OwnClusters clusters)
 
     // Shortened from seed 5015.
     [LabFact]
-    public void A_survivor_that_started_without_a_quorum_is_restored_although_another_cluster_runs_on_a_host()
+    public void A_survivor_without_a_quorum_is_restored_although_another_cluster_has_reused_a_host()
         => Replay("cluster 3 3.5.30 ca-key; reuse 2; cut 0; reinstall 1; recover");
 
     // Shortened from seeds 2007 and 2009.

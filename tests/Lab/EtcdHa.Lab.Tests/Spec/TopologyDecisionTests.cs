@@ -15,7 +15,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     private string _staging = "";
 
     [LabFact]
-    public void D5_Repair_does_not_copy_the_CA_key_to_a_cluster_whose_topology_does_not_name_its_host()
+    public void Repair_does_not_copy_the_CA_key_if_the_topology_names_no_CA_key_host()
     {
         IReadOnlyList<LabHost> hosts = Build(3, Procedure.DocumentedTopology);
 
@@ -33,7 +33,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void K8_An_upgrade_works_after_the_member_with_the_CA_key_was_renamed_and_removed()
+    public void An_upgrade_works_after_the_member_with_the_CA_key_was_renamed_and_removed()
     {
         IReadOnlyList<LabHost> hosts = Build(4, OldEtcd);
         Change("Set-EtcdMember -Member infra0 -NewName first");
@@ -49,7 +49,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void H1_Later_commands_keep_the_CA_key_off_the_hosts_and_keep_the_kubelet_settings()
+    public void Later_commands_keep_the_CA_key_off_the_hosts_and_keep_the_kubelet_settings()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
         Build(1, OldEtcd + " -ExcludeCaKey -KubeletSetting @{ maxPods = 17 } -ThroughSsh");

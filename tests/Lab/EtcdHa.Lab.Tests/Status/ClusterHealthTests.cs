@@ -27,7 +27,7 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void The_members_and_the_cluster_have_the_IDs_that_follow_from_peer_URLs_and_token()
+    public void Member_and_cluster_IDs_are_derived_from_the_peer_URLs_and_the_token()
     {
         Dictionary<string, ulong> members = Hosts.ToDictionary(
             h => h.Name, h => FirstEightBytes(Encoding.UTF8.GetBytes($"https://{h.Address}:2380{Cluster.Topology.InitialClusterToken}")));
@@ -80,10 +80,10 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Quiet_gives_one_true() => Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
+    public void Quiet_returns_true_for_a_healthy_cluster() => Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
 
     [LabFact]
-    public void Through_ssh_the_answer_is_the_same_when_the_client_port_is_closed_to_the_workstation()
+    public void ThroughSsh_reports_healthy_members_when_the_client_port_is_blocked_from_the_workstation()
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 

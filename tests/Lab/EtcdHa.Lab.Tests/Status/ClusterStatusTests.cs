@@ -27,7 +27,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData("tcp dport 2379 ip length gt 100")]
     [InlineData("tcp dport 2379")]
-    public void A_healthy_cluster_that_the_workstation_cannot_reach_is_queried_through_SSH_and_not_stopped(string dropped)
+    public void For_a_healthy_cluster_that_the_workstation_cannot_reach_the_only_advice_is_ThroughSsh(string dropped)
     {
         using IDisposable _ = Firewall.Drop(dropped);
 
@@ -37,7 +37,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void U6_Status_members_and_recovery_options_name_the_replacement_of_a_dead_host()
+    public void Status_members_and_recovery_options_recommend_replacing_a_dead_host()
     {
         string repair = $"Repair-EtcdMember -Member {Hosts[2].Name} -Address <new host>";
         using IDisposable _ = Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport {{ 22, 2379, 2380 }}");

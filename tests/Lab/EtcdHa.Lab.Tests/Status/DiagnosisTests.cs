@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class DiagnosisTests(OwnClusters clusters)
 {
     [LabFact]
-    public void D12_F07_With_authentication_enabled_every_command_quotes_etcd_and_the_advice_resolves_it()
+    public void With_authentication_enabled_every_command_quotes_the_etcd_error_and_the_advice_resolves_it()
     {
         const string EtcdsError = "(auth|etcdserver): (user (name )?not found|permission denied)";
         using var folder = OperatorFolder.Build(clusters.Reset());
@@ -67,7 +67,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void D1_No_member_joins_while_the_others_have_different_data_and_no_majority()
+    public void No_member_joins_while_the_others_have_different_data_and_no_majority()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using var folder = OperatorFolder.Create(clusters.Reset());

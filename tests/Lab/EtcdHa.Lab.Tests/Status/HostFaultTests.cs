@@ -47,7 +47,7 @@ public sealed class HostFaultTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Two_frozen_members_are_ended_as_advised_and_no_data_is_moved_aside()
+    public void Two_frozen_members_recover_after_the_advised_manual_steps()
     {
         using var folder = OperatorFolder.Build(clusters.Reset());
         LabHost[] frozen = [.. LabEnvironment.Hosts().Skip(1).Take(2)];

@@ -12,7 +12,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void The_report_says_what_the_hosts_and_etcd_themselves_say()
+    public void The_report_matches_the_state_of_the_hosts_and_etcd()
     {
         (EtcdClusterStatus status, XElement page, _) = Report("truth", "$topology");
 
@@ -71,7 +71,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void No_secret_is_in_the_report_or_in_what_was_said_while_it_was_made()
+    public void No_secret_appears_in_the_report_or_in_any_stream()
     {
         (_, XElement page, ScriptResult result) = Report("secrets", "$topology");
         string json = File.ReadAllText(Path.Combine(Cluster.Folder, "secrets.json"));
@@ -102,7 +102,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void A_silent_member_and_an_unreachable_host_are_reported_beside_the_others()
+    public void A_frozen_member_and_an_unreachable_host_are_reported_with_the_healthy_members()
     {
         using IDisposable frozen = Hosts[1].Plant("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
         EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };

@@ -23,7 +23,7 @@ public sealed class JumpHostTests : LabTest
     }
 
     [LabFact]
-    public void They_are_worked_on_over_one_connection_to_that_host_which_serves_its_own_member_too()
+    public void Members_behind_a_jump_host_share_one_connection_with_the_member_on_that_host()
     {
         int before = Logins();
 
@@ -36,7 +36,7 @@ public sealed class JumpHostTests : LabTest
     }
 
     [LabFact]
-    public void Their_health_is_seen_through_it_and_from_it()
+    public void Members_behind_a_jump_host_are_healthy_with_ThroughSsh_and_with_From()
     {
         foreach (string path in (string[])["-ThroughSsh", "-From $hop"])
         {
@@ -48,7 +48,7 @@ public sealed class JumpHostTests : LabTest
     }
 
     [LabFact]
-    public void Their_host_keys_are_shown_and_the_path_is_told()
+    public void Host_keys_are_read_through_the_jump_host_and_the_route_is_logged()
     {
         ScriptResult result = Run("""
             $files = @{ UserName = 'ubuntu'; IdentityFile = $near.Ssh.IdentityFile; KnownHostsFile = $near.Ssh.KnownHostsFile }
@@ -61,7 +61,7 @@ public sealed class JumpHostTests : LabTest
     }
 
     [LabFact]
-    public void Without_it_they_are_not_reached()
+    public void Without_the_jump_host_the_members_are_unreachable()
     {
         string[] failed = [.. Run("$near | Test-EtcdMemberFiles -StagingPath $staging").Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0])];
 

@@ -7,7 +7,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public void Fault32_Noise_of_the_user_s_shell_start_files_and_of_a_banner_does_no_harm()
+    public void Fault32_Output_from_shell_startup_files_does_not_break_any_step()
     {
         using (Host.Plant("""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
@@ -20,7 +20,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault32_A_login_shell_that_is_no_POSIX_shell_does_no_harm()
+    public void Fault32_A_login_shell_that_is_not_POSIX_does_not_break_any_step()
     {
         // Outside single quotes, this shell accepts only plain words, which csh, fish and sh all read alike.
         using (Host.Plant("""
@@ -43,7 +43,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData("077")]
     [InlineData("000")]
-    public void Fault32_A_user_s_umask_and_locale_change_no_mode_and_no_word(string umask)
+    public void Fault32_The_umask_and_locale_of_the_user_do_not_affect_file_modes_or_results(string umask)
     {
         const string File = "/etc/kubernetes/pki/apiserver-etcd-client";
         using (Host.Plant($$"""

@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void The_whole_procedure_in_one_pipeline_logs_in_once_a_host_and_logs_out_at_its_end()
+    public void All_guide_steps_in_one_pipeline_log_in_once_per_host_and_log_out_at_the_end()
     {
         int[] before = [.. Hosts.Select(Logins)];
 

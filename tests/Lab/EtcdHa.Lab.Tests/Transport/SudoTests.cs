@@ -40,7 +40,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("Defaults:operator env_reset, !env_keep")]
     [InlineData("Defaults:operator badpass_message=\"no\", passwd_tries=1")]
     [InlineData("Defaults:operator pwfeedback, insults")]
-    public void Whatever_sudoers_says_of_how_it_asks(string sudoers)
+    public void A_sudo_password_works_with_every_sudoers_prompt_setting(string sudoers)
     {
         using IDisposable planted = Plant(sudoers);
         Use(LabEnvironment.OperatorPassword);
@@ -50,7 +50,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void B31_sudo_records_neither_the_keys_that_are_written_nor_those_that_are_read(bool asksForPassword)
+    public void The_sudo_IO_log_contains_no_key_that_is_written_or_read(bool asksForPassword)
     {
         const string key = "/etc/kubernetes/pki/etcd/healthcheck-client.key";
         using IDisposable written = Host.Plant($"rm {key}", "rm -rf /var/log/sudo-io");
@@ -80,7 +80,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("Defaults:operator requiretty", "SudoTerminalRequired")]
     [InlineData("operator ALL=(ALL:ALL) /usr/bin/true", "SudoNotAllowed", true)]
     [InlineData("", "SudoNotAllowed", true)]
-    public void Fault06_what_sudo_refuses_is_an_error_of_its_own_and_nothing_is_touched(string sudoers, string id, bool isOnlyRule = false)
+    public void Fault06_Each_sudo_refusal_has_its_own_error_and_changes_nothing(string sudoers, string id, bool isOnlyRule = false)
     {
         using IDisposable planted = Plant(sudoers, isOnlyRule);
         RequireRefused(LabEnvironment.OperatorPassword, id);
@@ -90,7 +90,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("")]
     [InlineData("Defaults:operator insults")]
     [InlineData("Defaults:operator badpass_message=\"no\", passwd_tries=9")]
-    public void Fault06_a_wrong_password_counts_once_against_the_account(string sudoers)
+    public void Fault06_A_wrong_password_counts_once_against_the_account(string sudoers)
     {
         // pam_faillock locks an account after several failures, and counts an unanswered prompt as a failure.
         using IDisposable locks = Host.Plant("""
@@ -115,7 +115,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault06_an_account_that_PAM_refuses()
+    public void Fault06_An_account_that_PAM_rejects_is_an_error_and_nothing_is_changed()
     {
         using IDisposable planted = Host.Plant(
             "cp /etc/pam.d/sudo /run/lab-pam-sudo; sed -i '1i account [success=ignore default=die] pam_succeed_if.so quiet user != operator' /etc/pam.d/sudo",

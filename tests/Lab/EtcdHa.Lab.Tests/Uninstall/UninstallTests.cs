@@ -13,7 +13,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
-    public async Task Only_one_of_two_concurrent_removals_succeeds_and_an_uninstall_keeps_all_files_and_can_be_repeated()
+    public async Task Only_one_of_two_concurrent_removals_succeeds_and_an_uninstall_keeps_all_files_and_is_repeatable()
     {
         IReadOnlyList<LabHost> hosts = Build(out string staging);
         string key = hosts[0].Sha256("/etc/kubernetes/pki/etcd/server.key");
@@ -44,7 +44,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Fault09_Data_of_an_older_cluster_is_refused_and_moved_aside_and_the_new_cluster_is_healthy()
+    public void Fault09_Data_of_an_older_cluster_is_refused_until_it_is_moved_aside()
     {
         IReadOnlyList<LabHost> hosts = Build(out string staging);
         Removals("Uninstall-EtcdCluster");
@@ -79,7 +79,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
     // Without its data the member is not installed at all. With a damaged database it is installed, and does not start.
     [LabFact]
-    public void A_member_that_does_not_start_is_explained_by_what_etcd_said_last()
+    public void The_error_for_a_member_that_does_not_start_quotes_the_etcd_log()
     {
         IReadOnlyList<LabHost> hosts = Build(out _);
         Removals("Uninstall-EtcdMember -Member infra2");

@@ -5,13 +5,13 @@ namespace EtcdHa.Lab.Tests;
 
 /// <summary>Upgrades and rolls back a running cluster under continuous writes.</summary>
 [Collection<OwnCluster>]
-public sealed class UpdateTests(OwnClusters clusters)
+public sealed class RollingUpgradeTests(OwnClusters clusters)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
     // Kubernetes 1.30 is the newest version whose manifest works with etcd 3.4.
     [LabFact]
-    public async Task Fault63_A_new_minor_with_the_last_member_held_can_go_back_and_no_write_fails()
+    public async Task Fault63_A_held_minor_upgrade_can_be_undone_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0", out string staging);
@@ -60,7 +60,7 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Faults59_60_An_unknown_argument_bars_the_way_and_a_member_that_is_behind_stands_first_on_it()
+    public void Faults59_60_An_unsupported_flag_blocks_an_upgrade_and_the_path_starts_at_the_oldest_member()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -ExtraArg enable-v2=true", out _);
@@ -77,7 +77,7 @@ public sealed class UpdateTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault61_A_patch_and_then_another_manifest_once_all_hosts_have_the_same_image_and_no_write_fails()
+    public async Task Fault61_An_upgrade_is_refused_until_all_hosts_have_the_same_image_digest_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0", out string staging);
@@ -104,7 +104,7 @@ public sealed class UpdateTests(OwnClusters clusters)
 
     // etcd 3.5 exits if it is given the capnslog logger of 3.4.
     [LabFact]
-    public async Task Fault62_A_member_whose_new_etcd_does_not_start_pauses_the_update_and_it_goes_on_or_back()
+    public async Task Fault62_An_upgrade_pauses_when_a_member_does_not_start_and_can_be_undone_or_repeated()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0", out string staging);
@@ -144,7 +144,7 @@ public sealed class UpdateTests(OwnClusters clusters)
     [LabTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_clients_of_etcd_2_left_is_found_before_etcd_3_6_would_not_start_with_it(bool isThere)
+    public async Task Data_in_the_v2_store_is_detected_before_an_upgrade_to_etcd_3_6(bool isThere)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string arguments = isThere ? " -ExtraArg @{ 'enable-v2' = 'true'; 'snapshot-count' = '10' }" : "";

@@ -41,7 +41,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [InlineData("HostKeyAlias Foo\nUserKnownHostsFile /a/%k /b/%L/%l/%n/%i\nIdentityAgent /run/%C")]
     [InlineData("UserKnownHostsFile /a/%k\nKnownHostsCommand /bin/keys %H")]
     [InlineData("# comment\n\n   \t\nPort 3   \nUser 'single quoted' # comment")]
-    public void A_file_means_what_it_means_to_ssh(string text)
+    public void A_configuration_is_resolved_as_OpenSSH_resolves_it(string text)
     {
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
         string first = Path.Combine(_folder.FullName, "inc-1");
@@ -61,7 +61,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     }
 
     [Fact]
-    public void Any_configuration_means_what_it_means_to_ssh_or_is_refused_by_both()
+    public void A_generated_configuration_is_resolved_or_refused_as_OpenSSH_does()
     {
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
         string[] lines =
@@ -93,7 +93,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
 
     [Soak]
     [Fact]
-    public void Many_configurations_are_read_as_ssh_reads_them() => Any_configuration_means_what_it_means_to_ssh_or_is_refused_by_both();
+    public void Many_configurations_are_read_as_ssh_reads_them() => A_generated_configuration_is_resolved_or_refused_as_OpenSSH_does();
 
     private static IReadOnlyList<EtcdSshTarget> Hops(SshConfig config) =>
         config.First("ProxyJump") is { } value ? SshConfigJump.Parse(value.Text) ?? throw new InvalidOperationException(value.Text) : [];
@@ -175,7 +175,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [InlineData("ProxyJump SSH://a")]
     [InlineData("ProxyJump ssh://a:22/x")]
     [InlineData("Host other\nProxyJump a,,b")]
-    public void What_ssh_refuses_is_refused(string text)
+    public void A_configuration_that_OpenSSH_refuses_is_refused(string text)
     {
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
         string path = Path.Combine(_folder.FullName, "config");
@@ -186,7 +186,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     }
 
     [Fact]
-    public void Patterns_find_files_as_the_shell_does()
+    public void Glob_patterns_match_files_as_the_shell_does()
     {
         foreach (string name in (string[])["b1.conf", "a1.conf", "a2.conf", "a3.txt", ".a4.conf", "[x]"])
         {
@@ -206,7 +206,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     }
 
     [Fact]
-    public void The_users_own_file_must_not_be_writable_by_others()
+    public void The_user_configuration_file_must_not_be_writable_by_others()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "modes are Unix");
         string path = Path.Combine(_folder.FullName, "config");

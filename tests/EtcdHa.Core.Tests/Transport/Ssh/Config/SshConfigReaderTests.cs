@@ -22,7 +22,7 @@ public sealed class SshConfigReaderTests
     [InlineData("Match canonical\n HostKeyAlias c\nMatch localuser me\n HostKeyAlias l", "HostKeyAlias", "l")]
     [InlineData("Match host other exec \"true\"\n HostKeyAlias e\nMatch all\n HostKeyAlias a", "HostKeyAlias", "a")]
     [InlineData("HostKeyAlias first\nMatch exec true\n HostKeyAlias e", "HostKeyAlias", "first")]
-    public void A_keyword_has_the_value_that_counts(string text, string keyword, string value) =>
+    public void A_keyword_resolves_to_its_first_applicable_value(string text, string keyword, string value) =>
         Assert.Equal(value, Read(text).First(keyword)?.Text);
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class SshConfigReaderTests
     [InlineData("exec \"test -f /x\"", "exec")]
     [InlineData("tagged lab", "tagged")]
     [InlineData("host alias localnetwork 10.0.0.0/8", "localnetwork")]
-    public void A_line_that_counts_only_if_an_undecidable_Match_holds_is_refused(string criteria, string name)
+    public void A_setting_that_depends_on_an_unsupported_Match_criterion_is_refused(string criteria, string name)
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
 
@@ -69,7 +69,7 @@ public sealed class SshConfigReaderTests
     }
 
     [Fact]
-    public void Included_files_are_read_in_place_and_under_the_block_they_stand_in()
+    public void Included_files_are_read_in_place_and_only_if_their_enclosing_block_matches()
     {
         FakeSshConfigFiles files = new()
         {
@@ -87,7 +87,7 @@ public sealed class SshConfigReaderTests
     }
 
     [Fact]
-    public void A_file_that_includes_itself_twice_ends_soon() =>
+    public void A_recursive_Include_is_refused() =>
         Assert.Equal("SshConfigInvalid", Assert.Throws<EtcdSshConfigException>(() => Read("Include config config")).ErrorId);
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class SshConfigReaderTests
         Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1").Notices.Select(notice => notice.Replace(Main, "<config>", StringComparison.Ordinal)));
 
     [Fact]
-    public void No_text_makes_the_reader_throw_anything_but_its_own_error()
+    public void Random_text_causes_only_configuration_exceptions()
     {
         Gen<string> word = Gen.Elements(
             "Host", "Match", "Include", "User", "Port", "HostName", "IdentityFile", "ConnectTimeout", "all", "host", "exec", "!", "*", "alias", "config", "conf.d/*",

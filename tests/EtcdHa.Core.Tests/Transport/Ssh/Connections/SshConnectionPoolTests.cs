@@ -17,7 +17,7 @@ public sealed class SshConnectionPoolTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Who_overlaps_shares_a_connection_and_the_last_lease_closes_it()
+    public async Task Overlapping_leases_share_a_connection_and_the_last_one_closes_it()
     {
         SshConnectionLease first = _leases.Take();
         SshConnectionLease second = _leases.Take();
@@ -34,7 +34,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task Who_comes_after_the_last_lease_connects_anew()
+    public async Task A_lease_after_the_last_one_was_released_opens_a_new_connection()
     {
         using (SshConnectionLease lease = _leases.Take())
         {
@@ -51,7 +51,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task Many_at_once_wait_for_one_attempt()
+    public async Task Concurrent_requests_share_one_connection_attempt()
     {
         using SshConnectionLease lease = _leases.Take();
         _connector.Gate = new TaskCompletionSource();
@@ -64,7 +64,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_host_that_failed_is_tried_again()
+    public async Task A_failed_connection_is_attempted_again_on_the_next_request()
     {
         using SshConnectionLease lease = _leases.Take();
         _connector.Failure = new EtcdSshException(EtcdError.SshHostUnreachable, "10.0.0.6:22", "no route");
@@ -75,7 +75,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task Who_no_longer_waits_leaves_the_attempt_to_the_next()
+    public async Task Cancelling_one_request_keeps_the_connection_attempt_for_the_next()
     {
         using SshConnectionLease lease = _leases.Take();
         _connector.Gate = new TaskCompletionSource();
@@ -89,7 +89,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_connection_that_broke_while_nobody_used_it_is_replaced_and_closed()
+    public async Task A_connection_that_broke_while_idle_is_replaced_and_closed()
     {
         using SshConnectionLease lease = _leases.Take();
         await UseAsync(lease);
@@ -100,7 +100,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_connection_that_breaks_in_use_is_replaced_for_the_next_and_closed_when_its_last_user_is_done()
+    public async Task A_connection_that_breaks_in_use_is_replaced_and_closed_after_its_last_user()
     {
         using SshConnectionLease lease = _leases.Take();
         ISshTransport one = await ConnectAsync(lease, Target);
@@ -118,7 +118,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_connection_on_which_a_command_did_not_end_is_not_given_to_others()
+    public async Task A_connection_with_a_cancelled_command_is_not_reused()
     {
         using SshConnectionLease lease = _leases.Take();
         ISshTransport one = await ConnectAsync(lease, Target);
@@ -135,7 +135,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_command_that_fails_leaves_the_connection_to_the_next()
+    public async Task A_connection_is_reused_after_a_failed_command()
     {
         using SshConnectionLease lease = _leases.Take();
         ISshTransport one = await ConnectAsync(lease, Target);
@@ -148,7 +148,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task The_end_waits_for_no_peer_that_hangs_and_ends_attempts_under_way()
+    public async Task Closing_the_pool_cancels_pending_attempts_and_does_not_wait_for_a_hung_peer()
     {
         SshConnectionLease lease = _leases.Take();
         await UseAsync(lease);
@@ -160,7 +160,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task Work_left_behind_gets_no_connection_after_the_end()
+    public async Task A_disposed_lease_cannot_open_a_connection()
     {
         SshConnectionLease lease = _leases.Take();
         lease.Dispose();
@@ -169,7 +169,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public async Task A_hundred_commands_in_disorder_leave_nothing_open()
+    public async Task Random_concurrent_use_leaves_no_connection_open()
     {
         Random random = new(4711);
         for (int round = 0; round < 100; round++)
@@ -188,7 +188,7 @@ public sealed class SshConnectionPoolTests
     // A new property of ResolvedSshTarget fails this test until it is handled here and in SshTargetComparer.
     [Theory]
     [MemberData(nameof(Differences))]
-    public void Every_setting_by_which_a_connection_is_made_tells_it_from_others(string property)
+    public void Only_settings_that_affect_the_connection_make_two_targets_different(string property)
     {
         (ResolvedSshTarget other, bool isSame) = property switch
         {
@@ -222,7 +222,7 @@ public sealed class SshConnectionPoolTests
     }
 
     [Fact]
-    public void Equal_settings_read_anew_are_the_same_target()
+    public void Targets_with_equal_settings_in_separate_lists_are_equal()
     {
         ResolvedSshTarget again = Target with { HostName = "10.0.0.6", IdentityFiles = [.. Target.IdentityFiles], KnownHostsFiles = [.. Target.KnownHostsFiles] };
         Assert.True(SshTargetComparer.Instance.Equals(Target, again));

@@ -31,7 +31,7 @@ public sealed class HostCertificateConnectTests
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca\n@revoked * %key", "SshHostKeyRevoked", "known:2")]
     [InlineData("-h -n 127.0.0.1", "%h %key", "Trusted", null)]
     [InlineData("-h -n 127.0.0.1", "other %key", "SshHostKeyUnknown", "ssh-ed25519")]
-    public async Task A_host_with_a_certificate_is_judged_as_ssh_judges_it(string arguments, string known, string verdict, string? message)
+    public async Task A_host_certificate_gets_the_same_verdict_as_from_OpenSSH(string arguments, string known, string verdict, string? message)
     {
         await using TestSshd sshd = await StartAsync(arguments);
         string path = KnownHosts(sshd, known);
@@ -46,7 +46,7 @@ public sealed class HostCertificateConnectTests
     [Theory]
     [InlineData("host_ecdsa")]
     [InlineData("host_rsa")]
-    public async Task Certificates_of_other_kinds_of_keys_count_too(string key)
+    public async Task ECDSA_and_RSA_host_certificates_are_trusted(string key)
     {
         await using TestSshd sshd = await StartAsync("-h -n 127.0.0.1", key);
 
@@ -54,7 +54,7 @@ public sealed class HostCertificateConnectTests
     }
 
     [Fact]
-    public async Task An_alias_is_the_name_a_certificate_has_to_be_for()
+    public async Task The_certificate_principal_must_match_HostKeyAlias()
     {
         await using TestSshd sshd = await StartAsync("-h -n etcd-zero");
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority etcd-* %ca")] };
@@ -64,7 +64,7 @@ public sealed class HostCertificateConnectTests
     }
 
     [Fact]
-    public async Task AcceptNew_takes_a_host_of_another_CA_for_new_and_a_bad_certificate_of_the_known_CA_for_bad()
+    public async Task AcceptNew_records_a_host_of_an_unknown_CA_but_refuses_an_expired_certificate_of_a_known_CA()
     {
         await using TestSshd sshd = await StartAsync("-h -n 127.0.0.1 -V 20200101:20210101");
         ResolvedSshTarget target = sshd.Target() with { HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew };
@@ -90,7 +90,7 @@ public sealed class HostCertificateConnectTests
     // The certificate expires by the system clock, and must last until a slow machine has logged in.
     [Soak]
     [Fact]
-    public async Task The_key_stays_accepted_when_keys_are_exchanged_again_after_the_certificate_expired()
+    public async Task Rekeying_succeeds_after_the_host_certificate_has_expired()
     {
         DateTime expiry = DateTime.UtcNow.AddSeconds(45);
         string end = expiry.ToString("yyyyMMddHHmmss", System.Globalization.CultureInfo.InvariantCulture) + "Z";
@@ -106,7 +106,7 @@ public sealed class HostCertificateConnectTests
     }
 
     [Fact]
-    public async Task A_host_without_certificate_is_reached_although_a_CA_is_known_for_it()
+    public async Task A_host_without_a_certificate_is_verified_by_its_plain_key_even_if_a_CA_is_known()
     {
         await using TestSshd sshd = await TestSshd.StartAsync();
         sshd.CreateKey("ca", "ed25519");

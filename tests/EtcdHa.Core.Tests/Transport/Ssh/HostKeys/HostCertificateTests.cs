@@ -43,7 +43,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public void No_bytes_make_the_reader_throw_and_a_part_is_no_certificate()
+    public void A_truncated_certificate_is_refused_and_damaged_bytes_cause_no_exception()
     {
         byte[] blob = Blob(fixture.Sshd.Certify("host_ed25519", "ca", "-h", "-n", "etcd-0"));
 

@@ -54,7 +54,7 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
     [InlineData("@revoked %h %c\n%h %k")]
     [InlineData("%h %c")]
     [InlineData("%h rsa-sha2-256 %r\n@revoked %h %r")]
-    public void A_key_is_judged_as_ssh_judges_it(string text)
+    public void A_host_key_gets_the_same_verdict_as_from_OpenSSH(string text)
     {
         TestSshd sshd = fixture.Sshd;
         string path = sshd.PathOf("judged-" + Guid.NewGuid().ToString("N"));

@@ -15,7 +15,7 @@ public sealed class KnownHostsStoreTests : IDisposable
     private string Known => Path.Combine(_folder.FullName, "known_hosts");
 
     [Fact]
-    public async Task Many_writers_at_once_lose_no_key_and_mend_the_missing_last_newline()
+    public async Task Concurrent_writers_lose_no_key_and_add_a_missing_final_newline()
     {
         await File.WriteAllTextAsync(Known, $"first {Right}", TestContext.Current.CancellationToken);
 
@@ -31,7 +31,7 @@ public sealed class KnownHostsStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_writer_who_finds_another_key_recorded_meanwhile_does_not_add_its_own()
+    public void A_key_is_not_added_if_another_key_was_recorded_in_the_meantime()
     {
         KnownHostsStore.Append(Known, KnownHostsName.Of("etcd-0", 22), Wrong);
 
@@ -43,7 +43,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_link_is_followed_also_to_a_file_that_is_not_there_yet()
+    public void A_link_is_followed_even_if_its_target_does_not_exist_yet()
     {
         string real = Path.Combine(_folder.FullName, "real");
         File.CreateSymbolicLink(Known, real);
@@ -58,7 +58,7 @@ public sealed class KnownHostsStoreTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_UTF8_in_the_file_stays_as_it_is()
+    public void Appending_a_key_preserves_bytes_that_are_not_valid_UTF8()
     {
         byte[] before = [.. Encoding.ASCII.GetBytes($"host {Wrong} caf"), 0xE9, 0xFF];
         File.WriteAllBytes(Known, before);
@@ -70,7 +70,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_hashed_name_is_found_again_and_by_ssh_keygen_too()
+    public void A_hashed_name_is_found_by_the_store_and_by_ssh_keygen()
     {
         HostKeyVerdict added = KnownHostsStore.Append(Known, KnownHostsName.Of("Etcd-0", 2222), Right, hashed: true);
         HostKeyVerdict again = KnownHostsStore.Append(Known, KnownHostsName.Of("etcd-0", 2222), Right, hashed: true);
@@ -85,7 +85,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_file_that_takes_no_line_is_an_error_and_null_device_forgets()
+    public void An_unwritable_file_is_an_error_and_the_null_device_stores_nothing()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the paths are Linux's");
 
@@ -113,7 +113,7 @@ public sealed class KnownHostsStoreTests : IDisposable
     }
 
     [Fact]
-    public void B21_UTF_16_is_told_and_a_byte_order_mark_passed_over()
+    public void A_UTF16_file_is_refused_and_a_UTF8_byte_order_mark_is_skipped()
     {
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
         File.WriteAllText(Known, $"etcd-0 {Right}\n", new System.Text.UTF8Encoding(encoderShouldEmitUTF8Identifier: true));

@@ -56,7 +56,7 @@ public sealed class KnownHostsTests
     [InlineData("|1|bm8=|bm8= %r", "Unknown")]
     [InlineData("|2|AAAA|AAAA %r", "Unknown")]
     [InlineData("", "Unknown")]
-    public void A_key_is_judged_as_OpenSSH_judges_it(string text, string verdict) =>
+    public void Each_known_hosts_line_gives_the_same_verdict_as_in_OpenSSH(string text, string verdict) =>
         Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("Etcd-0", 22), Right)));
 
     [Theory]
@@ -67,11 +67,11 @@ public sealed class KnownHostsTests
     [InlineData("[fd00::6]:2222 %w\nfd00::6 %r", "Changed:1")]
     [InlineData("[fd00::6]:2223 %r", "Unknown")]
     [InlineData("@revoked fd00::6 %r", "Revoked:1")]
-    public void Another_port_has_entries_of_its_own_and_falls_back_to_an_equal_key_without_port(string text, string verdict) =>
+    public void A_custom_port_uses_its_own_entries_and_falls_back_to_a_matching_key_without_a_port(string text, string verdict) =>
         Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("fd00::6", 2222), Right)));
 
     [Fact]
-    public void A_revocation_in_a_later_file_weighs_more_than_trust_in_the_first()
+    public void A_revocation_in_a_later_file_overrides_trust_in_an_earlier_file()
     {
         KnownHosts hosts = new([.. Parse("etcd-0 %r").Files, .. Parse("@revoked * %r").Files]);
 
@@ -79,7 +79,7 @@ public sealed class KnownHostsTests
     }
 
     [Fact]
-    public void The_types_known_for_a_host_are_those_of_its_plain_keys()
+    public void The_known_key_types_of_a_host_come_from_its_plain_keys()
     {
         KnownHosts hosts = Parse("etcd-0 %r\netcd-0 %o\n@cert-authority etcd-0 %w\nother %r");
 
@@ -89,7 +89,7 @@ public sealed class KnownHostsTests
     }
 
     [Fact]
-    public void Names_are_bytes_and_only_ASCII_has_case()
+    public void Names_are_compared_as_bytes_and_only_ASCII_is_case_insensitive()
     {
         KnownHostsName name = KnownHostsName.Of("É-Host", 22);
 
@@ -110,7 +110,7 @@ public sealed class KnownHostsTests
     [InlineData("#a", false)]
     [InlineData("a b", false)]
     [InlineData("a\nb", false)]
-    public void A_name_that_would_be_read_back_as_another_is_not_recorded(string host, bool recordable)
+    public void A_name_with_characters_that_are_special_in_known_hosts_is_not_recordable(string host, bool recordable)
     {
         Assert.Equal(recordable, KnownHostsName.Of(host, 22).IsRecordable);
         Assert.Equal(recordable, KnownHostsName.Of(host, 2222).IsRecordable);
@@ -118,14 +118,14 @@ public sealed class KnownHostsTests
     }
 
     [Fact]
-    public void A_pattern_longer_than_OpenSSH_reads_makes_its_line_match_nothing()
+    public void A_line_with_a_pattern_over_the_OpenSSH_length_limit_matches_nothing()
     {
         Assert.Equal(HostKeyStatus.Trusted, Parse(new string('*', 1022) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
         Assert.Equal(HostKeyStatus.Unknown, Parse(new string('*', 1023) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
     }
 
     [Fact]
-    public void A_list_of_revoked_keys_revokes_for_every_host_and_must_be_readable_whole()
+    public void A_revoked_keys_file_applies_to_every_host_and_reports_an_invalid_line()
     {
         string text = $"# list\n\n  {Wrong} comment\r\n{Right}\n";
         KnownHosts hosts = new([KnownHostsFile.ParseRevoked("revoked", text, out int badLine), .. Parse("etcd-0 %r").Files]);
@@ -138,7 +138,7 @@ public sealed class KnownHostsTests
     }
 
     [Fact]
-    public void A_pattern_of_many_stars_is_matched_in_no_time()
+    public void A_pattern_with_many_wildcards_does_not_hang_the_matcher()
     {
         string pattern = string.Concat(Enumerable.Repeat("*a", 200)) + "b";
 
@@ -151,10 +151,10 @@ public sealed class KnownHostsTests
     [InlineData("0000000B7373682D")]
     [InlineData("FFFFFFFF7373682D")]
     [InlineData("0000000100")]
-    public void A_blob_without_a_type_is_no_key(string hex) => Assert.Null(SshHostKey.FromBlob(Convert.FromHexString(hex)));
+    public void A_blob_without_a_key_type_is_not_a_key(string hex) => Assert.Null(SshHostKey.FromBlob(Convert.FromHexString(hex)));
 
     [Fact]
-    public void No_text_makes_the_reader_throw()
+    public void Random_text_is_parsed_without_an_exception()
     {
         Gen<string> word = Gen.Elements(
             "etcd-0", "%r", "%w", "%b", "ssh-ed25519", "@revoked", "@cert-authority", "@", "|1|", "|", "AAAA", "bm8=", "=", "*", "?", "!", ",", "[etcd-0]:22", "#", " ", "\t", "\n", "\r", "\0", "\ud800", "é");

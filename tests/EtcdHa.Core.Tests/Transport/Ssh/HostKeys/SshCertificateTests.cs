@@ -18,7 +18,7 @@ public sealed class SshCertificateTests : IDisposable
     [InlineData("ed25519", "ssh-ed25519-cert-v01@openssh.com")]
     [InlineData("ecdsa", "ecdsa-sha2-nistp256-cert-v01@openssh.com")]
     [InlineData("rsa", "ssh-rsa-cert-v01@openssh.com")]
-    public void The_fields_are_those_ssh_keygen_was_given(string type, string algorithm)
+    public void The_parsed_fields_match_the_ssh_keygen_arguments(string type, string algorithm)
     {
         SshCertificate certificate = Make(type, "-I", "the id", "-z", "42", "-n", "root,ubuntu", "-V", "20240102030405Z:20250102030405Z", "-O", "force-command=/bin/true", "-O", "source-address=10.0.0.0/8");
 
@@ -35,7 +35,7 @@ public sealed class SshCertificateTests : IDisposable
     [InlineData("2025-01-02T03:04:04Z", 0)]
     [InlineData("2025-01-02T03:04:05Z", 1)]
     [InlineData("1960-01-01T00:00:00Z", -1)]
-    public void It_is_valid_from_its_first_second_to_the_one_before_its_end(string time, int side)
+    public void The_validity_period_includes_its_start_and_excludes_its_end(string time, int side)
     {
         // The times are set afterwards, because ssh-keygen 9.2 interprets them as local time.
         SshCertificate certificate = Make("ed25519", "-I", "x", "-n", "root") with { ValidAfter = Seconds("2024-01-02T03:04:05Z"), ValidBefore = Seconds("2025-01-02T03:04:05Z") };
@@ -45,7 +45,7 @@ public sealed class SshCertificateTests : IDisposable
     }
 
     [Fact]
-    public void Without_dates_it_is_valid_for_ever()
+    public void A_certificate_without_dates_is_always_valid()
     {
         SshCertificate certificate = Make("ed25519", "-I", "x", "-n", "root", "-V", "always:forever");
 
@@ -57,7 +57,7 @@ public sealed class SshCertificateTests : IDisposable
     [Theory]
     [InlineData("ed25519")]
     [InlineData("rsa")]
-    public void Damaged_anywhere_it_is_read_or_refused_and_cut_it_is_refused(string type)
+    public void A_truncated_certificate_is_refused_and_damaged_bytes_cause_no_exception(string type)
     {
         byte[] blob = Make(type, "-I", "id", "-n", "a,b", "-O", "force-command=x").Blob.ToArray();
         Random random = new(20261126);
@@ -77,7 +77,7 @@ public sealed class SshCertificateTests : IDisposable
     }
 
     [Fact]
-    public void Any_text_is_a_key_file_of_some_kind_or_none()
+    public void Any_text_is_read_as_a_key_file_or_reported_as_a_problem()
     {
         TestSshd.Run(TestKeys.Keygen, "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(_folder.FullName, "key"));
         string key = File.ReadAllText(Path.Combine(_folder.FullName, "key"));

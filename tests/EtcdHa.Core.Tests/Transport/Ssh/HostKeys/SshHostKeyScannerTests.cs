@@ -14,7 +14,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_key_is_shown_as_ssh_keygen_shows_it_and_with_what_known_hosts_says()
+    public async Task Every_key_is_listed_with_its_fingerprint_and_known_hosts_status()
     {
         await using TestSshd sshd = await TestSshd.StartAsync();
         string known = sshd.KnownHosts("%h " + sshd.PublicKey("host_ed25519"), "@revoked * " + sshd.PublicKey("host_rsa"));
@@ -31,7 +31,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task Another_key_of_the_same_type_makes_it_changed_and_AcceptNew_writes_nothing()
+    public async Task A_different_key_of_the_same_type_is_reported_as_changed_and_AcceptNew_writes_nothing()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.KnownHosts("%h " + sshd.PublicKey("user"));
@@ -50,7 +50,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task The_line_shown_makes_the_host_known_also_under_an_alias()
+    public async Task The_reported_known_hosts_line_works_with_a_HostKeyAlias()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.PathOf("shown");
@@ -64,7 +64,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task The_pinned_key_is_the_known_one()
+    public async Task Only_the_pinned_key_is_reported_as_known()
     {
         TestSshd sshd = fixture.Sshd;
         ResolvedSshTarget target = sshd.Target() with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned };
@@ -76,7 +76,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task Kinds_of_keys_the_host_does_not_have_are_left_out_and_none_at_all_is_an_error()
+    public async Task Only_offered_key_types_are_listed_and_no_common_type_is_an_error()
     {
         await using TestSshd one = await TestSshd.StartAsync("HostKeyAlgorithms rsa-sha2-256");
         await using TestSshd none = await TestSshd.StartAsync("HostKeyAlgorithms ssh-rsa");
@@ -90,7 +90,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     [InlineData(3, false)]
     [InlineData(3, true)]
     [InlineData(2, false, "HostKeyAlgorithms ssh-ed25519")]
-    public async Task B27_as_few_connections_as_there_are_keys_to_find(int connections, bool isCertified, params string[] options)
+    public async Task A_scan_uses_as_few_connections_as_possible(int connections, bool isCertified, params string[] options)
     {
         await using TestSshd sshd = await TestSshd.StartAsync(
             one => isCertified ? [.. options, "HostCertificate " + one.Certify("host_rsa", "ca", "-h", "-n", "127.0.0.1")] : options);
@@ -103,7 +103,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Fact]
-    public async Task A_host_that_is_not_there_is_unreachable_and_a_cancellation_is_one()
+    public async Task A_closed_port_is_reported_as_unreachable_and_cancellation_is_propagated()
     {
         TestSshd sshd = fixture.Sshd;
         using CancellationTokenSource cancelled = new();

@@ -11,7 +11,7 @@ public sealed class LoopbackProxyTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Only_who_tells_the_secret_is_let_in_and_then_the_port_is_closed()
+    public async Task Only_a_client_with_the_secret_is_accepted_and_then_the_port_closes()
     {
         using LoopbackProxy door = new();
         Task<Socket> admitted = door.WaitForClientAsync();
@@ -35,7 +35,7 @@ public sealed class LoopbackProxyTests
     }
 
     [Fact]
-    public async Task A_door_that_is_closed_lets_nobody_in()
+    public async Task A_disposed_proxy_accepts_no_client()
     {
         LoopbackProxy door = new();
         Task<Socket> admitted = door.WaitForClientAsync();

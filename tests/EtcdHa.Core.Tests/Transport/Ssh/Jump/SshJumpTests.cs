@@ -27,7 +27,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task A_host_is_reached_through_a_chain_each_verified_under_its_own_name(int length)
+    public async Task A_host_is_reached_through_a_chain_of_jump_hosts_with_one_login_each(int length)
     {
         TestSshd[] chain = await StartAsync(length + 1);
         ResolvedSshTarget target = Through(chain);
@@ -44,7 +44,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task A_changed_key_anywhere_in_the_chain_is_refused_names_that_host_and_nothing_behind_it_is_reached(int changed)
+    public async Task A_changed_key_in_the_chain_is_refused_by_name_and_later_hosts_are_not_contacted(int changed)
     {
         TestSshd[] chain = await StartAsync(3);
         string known = chain[changed].KnownHosts("%h " + chain[changed].PublicKey("user"));
@@ -76,7 +76,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     [InlineData("AllowTcpForwarding remote")]
     [InlineData("DisableForwarding yes")]
     [InlineData("PermitOpen 127.0.0.1:1")]
-    public async Task A_jump_host_that_forwards_nothing_is_named_with_what_to_allow(string option)
+    public async Task A_jump_host_that_refuses_forwarding_is_reported_with_the_sshd_option_to_enable(string option)
     {
         TestSshd hop = Keep(await TestSshd.StartAsync(option));
 
@@ -88,7 +88,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_host_unreachable_from_the_jump_host_is_distinguished_from_one_unreachable_from_the_workstation()
+    public async Task An_unreachable_target_is_distinguished_from_an_unreachable_jump_host()
     {
         ResolvedSshTarget closed = Through(First, Host) with { Port = 1 };
         ResolvedSshTarget unknown = closed with { HostName = "no-such-host.invalid" };
@@ -100,7 +100,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_limit_of_sessions_at_the_jump_host_is_no_limit_of_hosts_behind_it()
+    public async Task MaxSessions_on_the_jump_host_does_not_limit_the_hosts_behind_it()
     {
         ResolvedSshTarget target = Through(Keep(await TestSshd.StartAsync("MaxSessions 0")), Host);
 
@@ -111,7 +111,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task Hosts_that_start_together_share_one_connection_to_the_jump_host_which_ends_with_the_last_of_them()
+    public async Task Concurrent_hosts_share_one_jump_host_connection_that_closes_with_the_last_of_them()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
@@ -130,7 +130,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task Jump_hosts_with_other_settings_are_connected_to_apart()
+    public async Task Jump_hosts_with_different_settings_get_separate_connections()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
@@ -142,7 +142,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_jump_host_that_refuses_is_asked_once_for_all_behind_it()
+    public async Task A_jump_host_that_refuses_the_login_is_tried_once_for_all_hosts_behind_it()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Host.Target() with { JumpHosts = [hop.Target() with { IdentityFiles = [hop.CreateKey("stranger", "ed25519")] }] };
@@ -155,7 +155,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task When_a_jump_host_dies_what_runs_behind_it_is_lost_and_who_comes_next_connects_anew()
+    public async Task A_dead_jump_host_fails_running_commands_and_the_next_request_reconnects()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
@@ -178,7 +178,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_host_that_stalls_behind_a_jump_host_costs_its_own_timeout_and_a_cancellation_ends_it()
+    public async Task A_stalled_host_behind_a_jump_host_times_out_and_can_be_cancelled()
     {
         using StallingPeer peer = new("SSH-2.0-OpenSSH_9.2\r\n");
         ResolvedSshTarget target = Through(First, Host) with { Port = peer.Port };
@@ -192,7 +192,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_jump_host_that_stalls_is_cancelled_too()
+    public async Task A_connection_to_a_stalled_jump_host_can_be_cancelled()
     {
         using StallingPeer peer = new("");
 
@@ -200,7 +200,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task Many_bytes_come_through_whole_in_both_directions_also_while_keys_are_exchanged_anew()
+    public async Task Large_data_passes_through_jump_hosts_unchanged_during_rekeying()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync("RekeyLimit 1M"));
         byte[] bytes = RandomNumberGenerator.GetBytes(8 << 20);
@@ -212,7 +212,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task The_host_at_the_end_is_the_one_that_connects()
+    public async Task Port_forwarding_works_on_a_host_behind_a_jump_host()
     {
         await using ISshTransport transport = await _connector.ConnectAsync(Through(First, Second), Token);
         await using Stream stream = await transport.ConnectAsync("127.0.0.1", Host.Port, Token);
@@ -236,7 +236,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     }
 
     [Fact]
-    public async Task Within_a_pipeline_a_host_that_is_worked_on_and_led_through_has_one_connection()
+    public async Task A_host_that_is_both_a_target_and_a_jump_host_has_one_pooled_connection()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);

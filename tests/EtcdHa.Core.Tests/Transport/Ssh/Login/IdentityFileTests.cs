@@ -39,7 +39,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
     [Theory]
     [MemberData(nameof(KeygenFormats))]
-    public async Task A_key_of_ssh_keygen_logs_in(string type, string[] options, bool isEncrypted)
+    public async Task Every_key_format_of_ssh_keygen_logs_in(string type, string[] options, bool isEncrypted)
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "k" + Guid.NewGuid().ToString("N"), type, isEncrypted ? Passphrase : "", options);
@@ -65,7 +65,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     [InlineData("genrsa -traditional -des3 2048")]
     [InlineData("genrsa -traditional 2048")]
     [InlineData("ecparam -name secp384r1 -genkey -noout")]
-    public async Task A_key_of_openssl_logs_in_without_a_public_key_beside_it(string command)
+    public async Task An_OpenSSL_key_logs_in_without_a_public_key_file(string command)
     {
         const string OpenSsl = "/usr/bin/openssl";
         Assert.SkipUnless(File.Exists(OpenSsl), OpenSsl + " is not installed");
@@ -88,7 +88,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Fact]
-    public async Task The_passphrase_is_asked_for_once_for_sixteen_hosts_at_a_time()
+    public async Task Sixteen_concurrent_connections_prompt_for_the_passphrase_once()
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "sixteen", "ed25519", Passphrase);
@@ -106,7 +106,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Fact]
-    public async Task A_key_the_host_does_not_take_is_not_asked_about()
+    public async Task A_key_that_the_host_rejects_causes_no_passphrase_prompt()
     {
         TestSshd sshd = fixture.Sshd;
         string stranger = TestKeys.Create(sshd, "stranger-locked", "ed25519", Passphrase);
@@ -118,7 +118,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Fact]
-    public async Task A_given_passphrase_is_used_and_nobody_is_asked()
+    public async Task A_given_passphrase_is_used_without_a_prompt()
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "given", "rsa", Passphrase, "-b", "2048", "-m", "PEM");
@@ -135,7 +135,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     [InlineData("ed25519")]
     [InlineData("rsa", "-b", "2048", "-m", "PEM")]
     [InlineData("ecdsa", "-m", "PKCS8")]
-    public async Task A_wrong_passphrase_is_an_error_of_its_own_and_asked_for_three_times(string type, params string[] options)
+    public async Task A_wrong_passphrase_fails_with_SshPassphraseIncorrect_after_up_to_three_prompts(string type, params string[] options)
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "w" + Guid.NewGuid().ToString("N"), type, Passphrase, options);
@@ -154,7 +154,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Fact]
-    public async Task Without_a_user_to_ask_an_encrypted_key_is_an_error_and_another_key_is_tried()
+    public async Task Without_a_passphrase_an_encrypted_key_is_an_error_unless_another_key_works()
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "nobody", "ed25519", Passphrase);
@@ -175,7 +175,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     [InlineData("440")]
     [InlineData("404")]
     [InlineData("620")]
-    public async Task A_key_others_can_read_is_refused_as_ssh_refuses_it(string mode)
+    public async Task A_key_file_that_others_can_access_is_refused_as_in_OpenSSH(string mode)
     {
         TestSshd sshd = fixture.Sshd;
         string key = TestKeys.Create(sshd, "x" + Guid.NewGuid().ToString("N"), "ed25519", "");
@@ -195,7 +195,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     [InlineData("-----BEGIN RSA PRIVATE KEY-----\nMIIBuw==\n-----END RSA PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("\0\u0001\u0002", "SshIdentityFileInvalid", "ssh-keygen -y")]
-    public async Task A_file_of_another_kind_is_told_apart(string content, string errorId, string action)
+    public async Task Each_unsupported_key_file_format_has_its_own_error_and_advice(string content, string errorId, string action)
     {
         TestSshd sshd = fixture.Sshd;
         string path = sshd.PathOf("f" + Guid.NewGuid().ToString("N"));
@@ -209,7 +209,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Fact]
-    public async Task Public_keys_certificates_and_hardware_keys_are_told_apart()
+    public async Task Public_keys_certificates_hardware_keys_and_missing_files_have_their_own_errors()
     {
         TestSshd sshd = fixture.Sshd;
         string ca = TestKeys.Create(sshd, "apart-ca", "ed25519", "");

@@ -23,7 +23,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [InlineData("ecdsa", "-b", "256")]
     [InlineData("ecdsa", "-b", "521")]
     [InlineData("rsa", "-b", "2048")]
-    public async Task A_key_in_the_agent_logs_in_and_one_that_is_named_needs_no_private_file(string type, params string[] options)
+    public async Task An_agent_key_logs_in_without_its_private_key_file(string type, params string[] options)
     {
         TestSshd sshd = fixture.Sshd;
         using TestAgent agent = new();
@@ -42,7 +42,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task An_encrypted_key_that_the_agent_holds_is_not_asked_about()
+    public async Task An_encrypted_key_in_the_agent_causes_no_passphrase_prompt()
     {
         TestSshd sshd = fixture.Sshd;
         using TestAgent agent = new();
@@ -80,7 +80,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task A_locked_agent_and_one_that_is_not_there_are_told_and_a_key_file_is_used()
+    public async Task A_locked_or_missing_agent_is_an_error_unless_a_key_file_works()
     {
         TestSshd sshd = fixture.Sshd;
         using TestAgent agent = new();
@@ -98,7 +98,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task An_agent_that_does_not_sign_is_left_out_and_the_next_key_is_used()
+    public async Task An_agent_that_refuses_to_sign_is_skipped_and_the_next_key_is_used()
     {
         TestSshd sshd = fixture.Sshd;
         using TestAgent agent = new();
@@ -121,7 +121,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [InlineData("ed25519")]
     [InlineData("ecdsa")]
     [InlineData("rsa", "-b", "2048")]
-    public async Task A_user_certificate_logs_in_beside_its_key_named_or_in_the_agent(string type, params string[] options)
+    public async Task A_user_certificate_logs_in_from_beside_its_key_from_CertificateFile_or_from_the_agent(string type, params string[] options)
     {
         await using TestSshd sshd = await StartTrustingAsync();
         using TestAgent agent = new();
@@ -149,7 +149,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task A_certificate_that_cannot_work_is_explained_and_not_sent()
+    public async Task An_unusable_user_certificate_is_explained_and_not_sent()
     {
         await using TestSshd sshd = await StartTrustingAsync();
         string ca = sshd.PathOf("ca");
@@ -189,7 +189,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [InlineData("keyboard-interactive", "UsePAM yes", "KbdInteractiveAuthentication yes")]
     [InlineData("password", "UsePAM yes", "PasswordAuthentication yes", "KbdInteractiveAuthentication yes")]
     [InlineData("password", "PasswordAuthentication yes", "AuthenticationMethods publickey,password")]
-    public async Task A_password_logs_in_by_the_method_the_host_takes_after_the_keys_and_is_tried_once(string method, params string[] options)
+    public async Task A_password_is_tried_once_after_the_keys_with_a_method_that_the_host_offers(string method, params string[] options)
     {
         await using TestSshd sshd = await TestSshd.StartWithPasswordAsync("pässw0rd", options);
         string stranger = sshd.CreateKey("stranger", "ed25519");
@@ -213,7 +213,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [Theory]
     [InlineData(6, "PubkeyAcceptedAlgorithms rsa-sha2-256")]
     [InlineData(3, "MaxAuthTries 3")]
-    public async Task An_RSA_key_signs_with_SHA_256_where_that_is_all_a_host_takes_and_costs_one_try_where_it_is_not(int tries, string option)
+    public async Task An_RSA_key_falls_back_to_SHA256_if_required_and_otherwise_uses_one_attempt(int tries, string option)
     {
         await using TestSshd sshd = await TestSshd.StartAsync(option, $"MaxAuthTries {tries}");
         string[] keys = [.. Enumerable.Range(0, 3).Select(i => TestKeys.Create(sshd, "rsa" + i, "rsa", "", "-b", "2048"))];
@@ -245,7 +245,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task What_was_agreed_on_is_told_and_weak_algorithms_come_last_even_when_they_are_allowed()
+    public async Task Negotiated_algorithms_are_logged_and_strong_ones_are_preferred_even_if_weak_ones_are_allowed()
     {
         TestSshd sshd = fixture.Sshd;
 
@@ -258,7 +258,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task B26_login_succeeds_without_credentials_if_the_host_requires_none(bool hasKey)
+    public async Task Login_succeeds_without_credentials_if_the_host_requires_none(bool hasKey)
     {
         await using TestSshd sshd = await TestSshd.StartWithPasswordAsync("", "PasswordAuthentication yes", "PermitEmptyPasswords yes");
 
@@ -269,7 +269,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     }
 
     [Fact]
-    public async Task B26_a_host_that_asks_is_named_with_what_it_offers_and_asking_costs_no_try()
+    public async Task The_offered_login_methods_are_reported_without_using_a_login_attempt()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxAuthTries 1");
 

@@ -20,10 +20,10 @@ public sealed class SshAgentTests
     [InlineData(@"\\.\PIPE\pageant.me.0123", "pageant.me.0123")]
     [InlineData("/run/user/1000/ssh-agent.sock", null)]
     [InlineData(@"C:\Users\me\agent.sock", null)]
-    public void A_pipe_of_Windows_is_told_from_a_socket(string path, string? pipe) => Assert.Equal(pipe, SshAgent.PipeName(path));
+    public void A_Windows_named_pipe_is_distinguished_from_a_socket(string path, string? pipe) => Assert.Equal(pipe, SshAgent.PipeName(path));
 
     [Fact]
-    public void The_agent_of_Windows_is_used_when_nothing_names_another()
+    public void The_Windows_agent_is_the_default_unless_another_is_configured()
     {
         SshEnvironment windows = new("me", "/home/me", "/known", _ => false) { DefaultAgent = SshEnvironment.WindowsAgent };
         EtcdSshTarget target = new("host");
@@ -46,7 +46,7 @@ public sealed class SshAgentTests
     [Theory]
     [InlineData(SshEnvironment.WindowsAgent, 0)]
     [InlineData(@"\\.\pipe\etcdha-missing", 1)]
-    public async Task A_missing_pipe_is_a_problem_unless_it_is_the_default_agent_of_Windows(string pipe, int problems)
+    public async Task A_missing_pipe_is_reported_unless_it_is_the_default_Windows_agent(string pipe, int problems)
     {
         SshEnvironment environment = new("me", "/home/me", "/known", _ => false) { DefaultAgent = pipe };
         ResolvedSshTarget target = new SshTargetResolver(environment).Resolve(new("host"));
@@ -58,7 +58,7 @@ public sealed class SshAgentTests
     }
 
     [Fact]
-    public void Keys_are_read_and_damaged_ones_left_out()
+    public void Damaged_keys_in_an_agent_listing_are_skipped()
     {
         byte[] answer =
         [
@@ -95,7 +95,7 @@ public sealed class SshAgentTests
     }
 
     [Fact]
-    public void Any_bytes_are_an_answer_or_a_format_error()
+    public void Random_responses_cause_only_format_exceptions()
     {
         byte[][] pieces = [[12], [14], [5], Number(0), Number(1), Number(2), Number(-1), KeyBlob, String(KeyBlob), String("x"u8), [0], [255], new byte[40], String("ssh-ed25519-cert-v01@openssh.com"u8)];
         Gen<byte[]> answers = Gen.Elements(pieces).ListOf().Select(list => list.SelectMany(piece => piece).ToArray());
@@ -105,7 +105,7 @@ public sealed class SshAgentTests
 
     [Integration]
     [Fact]
-    public async Task A_listing_whose_bytes_are_changed_anywhere_is_read_or_refused()
+    public async Task A_randomly_damaged_key_listing_is_read_or_refused()
     {
         byte[] answer = [.. Framed([12, .. Number(2), .. String(KeyBlob), .. String("a"u8), .. String(KeyBlob), .. String("b"u8)])];
         Random random = new(20261126);
@@ -135,7 +135,7 @@ public sealed class SshAgentTests
 
     [Integration]
     [Fact]
-    public async Task An_answer_of_gigabytes_is_refused_before_it_is_read()
+    public async Task An_oversized_response_is_refused_before_it_is_read()
     {
         using FakeAgent agent = new(_ => Number(0x7fffffff));
 
@@ -165,7 +165,7 @@ public sealed class SshAgentTests
     }
 
     [Fact]
-    public async Task A_path_that_is_no_agent_is_an_error_that_names_it()
+    public async Task An_invalid_agent_path_is_reported_with_the_path()
     {
         string file = Path.GetTempFileName();
         foreach (string path in (string[])["/no/such/agent", file, "/" + new string('a', 300), "", "\0"])

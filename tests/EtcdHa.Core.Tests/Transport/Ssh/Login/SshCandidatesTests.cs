@@ -13,7 +13,7 @@ public sealed class SshCandidatesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Named_keys_in_the_agent_then_files_then_the_agents_others(bool identitiesOnly)
+    public void Configured_keys_in_the_agent_come_first_then_key_files_then_other_agent_keys(bool identitiesOnly)
     {
         SshIdentityFile[] files = [new("/b", Keys[1]), new("/a", Keys[0]), new("/c", Keys[2]), new("/c-again", Keys[2])];
         SshAgentIdentity[] held = [new(Keys[3], null, "other"), new(Keys[0], null, "a"), new(Keys[4], null, "more"), new(Keys[4], null, "twice")];

@@ -17,6 +17,6 @@ public sealed class SshPasswordLoginTests
     [InlineData("Enter PASSCODE: ", false)]
     [InlineData("PIN: ", false)]
     [InlineData("", false)]
-    public void Only_a_question_for_the_accounts_password_is_answered(string question, bool isAnswered)
+    public void Only_a_prompt_for_the_account_password_is_answered(string question, bool isAnswered)
         => Assert.Equal(isAnswered, SshPasswordLogin.IsPasswordPrompt(question));
 }

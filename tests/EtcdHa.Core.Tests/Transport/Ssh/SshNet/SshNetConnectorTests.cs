@@ -30,7 +30,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_key_the_host_does_not_know_is_refused_with_the_key_tried_and_the_methods_offered()
+    public async Task An_unauthorized_key_is_refused_with_the_keys_tried_and_the_methods_offered()
     {
         TestSshd sshd = fixture.Sshd;
         string stranger = sshd.CreateKey("stranger", "rsa");
@@ -58,7 +58,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_host_key_nobody_knows_is_refused_with_its_fingerprint()
+    public async Task An_unknown_host_key_is_refused_with_its_fingerprint()
     {
         TestSshd sshd = fixture.Sshd;
         string fingerprint = TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1];
@@ -76,7 +76,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Fault07_A_changed_host_key_is_refused_with_both_fingerprints_and_the_line_also_under_AcceptNew()
+    public async Task Fault07_A_changed_host_key_is_refused_with_both_fingerprints_even_under_AcceptNew()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.KnownHosts("# comment", "%h " + sshd.PublicKey("user"));
@@ -97,7 +97,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_revoked_host_key_is_refused_although_it_is_listed_too()
+    public async Task A_revoked_host_key_is_refused_even_if_it_is_also_listed_as_trusted()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.KnownHosts("%h " + sshd.PublicKey("host_ed25519"), "@revoked * " + sshd.PublicKey("host_ed25519"));
@@ -111,7 +111,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("host_ed25519")]
     [InlineData("host_ecdsa")]
     [InlineData("host_rsa")]
-    public async Task The_host_presents_the_key_that_is_known_whatever_its_type(string key)
+    public async Task The_known_host_key_type_is_negotiated(string key)
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.KnownHosts("%h " + sshd.PublicKey(key));
@@ -133,7 +133,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task AcceptNew_records_the_key_once_for_several_at_a_time_and_then_Strict_accepts_it()
+    public async Task AcceptNew_records_the_key_once_for_concurrent_connections_and_Strict_then_accepts_it()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.PathOf("new/ssh/known_hosts");
@@ -152,7 +152,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task AcceptNew_hides_the_name_where_known_hosts_are_hashed_and_sixteen_at_a_time_add_one_line()
+    public async Task AcceptNew_with_HashKnownHosts_adds_one_hashed_line_for_concurrent_connections()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.PathOf("hashed-new");
@@ -168,7 +168,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_known_hosts_that_another_connection_is_adding_to_is_waited_for()
+    public async Task A_locked_known_hosts_file_is_waited_for()
     {
         string known = fixture.Sshd.PathOf("held");
         ResolvedSshTarget target = fixture.Sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew };
@@ -186,7 +186,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task AcceptNew_records_no_name_that_would_be_read_back_as_a_pattern()
+    public async Task AcceptNew_does_not_record_a_name_that_contains_a_wildcard()
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.PathOf("unrecordable");
@@ -198,7 +198,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_key_on_a_list_of_revoked_keys_is_refused_with_the_line_also_when_it_is_pinned_or_new()
+    public async Task A_key_in_RevokedHostKeys_is_refused_under_every_policy()
     {
         TestSshd sshd = fixture.Sshd;
         string list = sshd.KnownHosts("# stolen", sshd.PublicKey("user"), sshd.PublicKey("host_ed25519"));
@@ -276,7 +276,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Keys_stay_accepted_and_commands_run_on_when_the_keys_are_exchanged_again()
+    public async Task A_command_keeps_running_during_rekeying()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("RekeyLimit 256K");
         await using ISshTransport transport = await _connector.ConnectAsync(sshd.Target(), Token);
@@ -287,7 +287,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_closed_port_and_an_unknown_name_are_unreachable_by_name()
+    public async Task A_closed_port_and_an_unknown_host_name_are_reported_as_unreachable()
     {
         TestSshd sshd = fixture.Sshd;
 
@@ -302,7 +302,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("")]
     [InlineData("SSH-2.0-OpenSSH_9.2\r\n")]
     [InlineData("SSH-2.0-Open")]
-    public async Task A_peer_that_stalls_costs_the_timeout_and_a_cancellation_ends_it_at_once(string banner)
+    public async Task A_stalled_peer_times_out_and_can_be_cancelled(string banner)
     {
         TestSshd sshd = fixture.Sshd;
         using StallingPeer peer = new(banner);
@@ -316,7 +316,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_peer_that_is_no_ssh_server_is_told_so()
+    public async Task A_peer_that_is_not_an_SSH_server_is_reported_as_a_closed_connection()
     {
         TestSshd sshd = fixture.Sshd;
         using StallingPeer peer = new("HTTP/1.1 400 Bad Request\r\n\r\n", close: true);

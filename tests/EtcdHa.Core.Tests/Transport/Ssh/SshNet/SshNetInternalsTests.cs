@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 public sealed class SshNetInternalsTests
 {
     [Fact]
-    public void A_client_still_has_a_session()
+    public void SSH_NET_still_has_the_internal_Session_property()
     {
         using SshClient client = new("10.0.0.6", "ubuntu", "secret");
 
@@ -16,6 +16,6 @@ public sealed class SshNetInternalsTests
 
     // A missing method would throw MissingMethodException instead.
     [Fact]
-    public void A_session_still_sends_messages() =>
+    public void SSH_NET_still_has_the_internal_SendMessage_method() =>
         Assert.Throws<NullReferenceException>(() => SshNetInternals.SendMessage(null!, null!));
 }

@@ -16,7 +16,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_command_gives_both_streams_and_its_exit_status()
+    public async Task A_command_returns_both_output_streams_and_its_exit_status()
     {
         await using ISshTransport transport = await Connect();
 
@@ -26,7 +26,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_command_that_a_signal_ends_gives_the_signal()
+    public async Task A_command_killed_by_a_signal_returns_the_signal_name()
     {
         await using ISshTransport transport = await Connect();
 
@@ -36,7 +36,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Megabytes_go_both_ways_at_once()
+    public async Task Megabytes_of_input_and_output_are_transferred_concurrently()
     {
         await using ISshTransport transport = await Connect();
         byte[] data = RandomNumberGenerator.GetBytes(4 << 20);
@@ -49,7 +49,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_command_that_does_not_read_its_input_ends_all_the_same()
+    public async Task A_command_that_does_not_read_its_input_still_completes()
     {
         await using ISshTransport transport = await Connect();
 
@@ -70,7 +70,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Output_without_end_is_stopped_and_the_connection_lives_on()
+    public async Task Endless_output_is_stopped_and_the_connection_stays_usable()
     {
         await using ISshTransport transport = await ConnectPatiently();
 
@@ -84,7 +84,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("exec sleep {0}")]
     [InlineData("sleep {0}; true")]
     [InlineData("trap '' TERM; sleep {0}; true")]
-    public async Task Cancelling_a_command_does_not_wait_for_its_end_and_leaves_the_connection_usable(string command)
+    public async Task Cancelling_a_command_returns_promptly_and_leaves_the_connection_usable(string command)
     {
         await using ISshTransport transport = await ConnectPatiently();
         string seconds = UniqueSeconds();
@@ -105,7 +105,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Cancelling_a_script_ends_its_processes_on_the_host(bool timeout)
+    public async Task Cancelling_a_script_stops_its_processes_on_the_host(bool timeout)
     {
         Assert.SkipUnless(fixture.Sshd.UserName == "root", "needs root on the host");
         await using ISshTransport transport = await ConnectPatiently();
@@ -133,7 +133,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Cancelling_a_command_whose_input_is_stuck_does_not_wait_for_its_end()
+    public async Task Cancelling_a_command_with_blocked_input_returns_promptly()
     {
         await using ISshTransport transport = await Connect();
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
@@ -142,7 +142,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_host_that_dies_in_the_middle_of_a_command_is_a_lost_connection_for_this_and_later_commands()
+    public async Task A_host_that_dies_during_a_command_fails_it_and_later_commands_with_SshConnectionLost()
     {
         await using TestSshd sshd = await TestSshd.StartAsync();
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
@@ -158,7 +158,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_host_that_freezes_lets_go_of_a_cancelled_command_and_of_the_connection()
+    public async Task Cancelling_and_disposing_do_not_hang_on_a_frozen_host()
     {
         await using TestSshd sshd = await TestSshd.StartAsync();
         ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
@@ -178,7 +178,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task Disposing_ends_running_commands_and_can_be_repeated()
+    public async Task Disposing_fails_running_commands_and_is_idempotent()
     {
         ISshTransport transport = await Connect();
         Task<SshExecResult> running = transport.ExecuteAsync(fixture.Sshd.Blocker, ReadOnlyMemory<byte>.Empty, Token);
@@ -192,7 +192,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     [Fact]
-    public async Task A_stream_leads_to_a_port_the_host_sees_and_closes_with_it()
+    public async Task A_forwarded_stream_carries_data_and_closes_the_remote_connection_when_disposed()
     {
         using TcpListener echo = new(IPAddress.Loopback, 0);
         echo.Start();

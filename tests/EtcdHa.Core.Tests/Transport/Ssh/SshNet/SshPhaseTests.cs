@@ -23,7 +23,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     [InlineData(1200)]
     [InlineData(1700)]
     [InlineData(2300)]
-    public async Task Fault22_cancelling_while_connecting_does_not_wait_whatever_phase_it_is_in(int bytes)
+    public async Task Fault22_Cancelling_returns_promptly_in_every_phase_of_the_handshake(int bytes)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, bytes);
         ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, ConnectTimeout = HangGuard.Never, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
@@ -40,7 +40,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     [InlineData("sleep 0.2; echo late; exec sleep 60", 100)]
     [InlineData("head -c 3000000 /dev/zero", 400_000)]
     [InlineData("cat >/dev/null; exec sleep 60", 0)]
-    public async Task Fault22_cancelling_a_command_of_a_host_that_fell_silent_does_not_wait_nor_does_a_later_one(string command, int more)
+    public async Task Fault22_Cancelling_current_and_later_commands_returns_promptly_on_a_silent_host(string command, int more)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, int.MaxValue);
         ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };

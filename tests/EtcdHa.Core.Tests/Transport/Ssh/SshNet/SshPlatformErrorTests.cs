@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 public sealed class SshPlatformErrorTests
 {
     [Fact]
-    public async Task An_error_of_the_workstations_cryptography_is_not_blamed_on_the_host()
+    public async Task A_local_cryptography_error_is_not_reported_as_a_host_error()
     {
         Assert.Equal("SshCryptographyFailed", await IdOfAsync(new PlatformNotSupportedException("no Curve25519")));
         Assert.Equal("SshCryptographyFailed", await IdOfAsync(new SshException("failed", new CryptographicException("no provider"))));

@@ -17,7 +17,7 @@ public sealed class SshdLimitTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Commands_beyond_MaxSessions_wait_for_those_before(int sessions)
+    public async Task Commands_beyond_MaxSessions_wait_for_a_free_session(int sessions)
     {
         await using TestSshd sshd = await TestSshd.StartAsync($"MaxSessions {sessions}");
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
@@ -30,7 +30,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task One_command_after_the_other_fits_into_one_session()
+    public async Task Sequential_commands_need_only_one_session()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxSessions 1");
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
@@ -41,7 +41,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task A_host_that_allows_no_session_at_all_is_told_and_the_connection_lives_on()
+    public async Task MaxSessions_0_is_reported_and_the_connection_stays_open()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxSessions 0");
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
@@ -70,7 +70,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task A_host_where_too_many_others_are_logging_in_is_dialled_again_until_there_is_room()
+    public async Task A_connection_dropped_by_MaxStartups_is_retried_until_it_succeeds()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 2:100:2");
         using TcpClient one = new("127.0.0.1", sshd.Port);
@@ -94,7 +94,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task Ten_workstations_get_in_where_half_of_those_beyond_two_are_dropped()
+    public async Task Ten_concurrent_clients_all_connect_despite_random_MaxStartups_drops()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 2:50:3");
         ResolvedSshTarget target = sshd.Target();
@@ -106,7 +106,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task A_host_that_keeps_hanging_up_is_told_after_a_bounded_number_of_attempts()
+    public async Task A_host_that_keeps_closing_connections_is_reported_after_a_limited_number_of_attempts()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 1:100:1");
         using TcpClient occupying = new("127.0.0.1", sshd.Port);
@@ -131,7 +131,7 @@ public sealed class SshdLimitTests
     [InlineData("", true)]
     [InlineData("Exceeded MaxStartups\r\n", true)]
     [InlineData("SSH-2.0-OpenSSH_9.2\r\n", false)]
-    public async Task Who_hung_up_before_it_said_who_it_is_is_told_from_who_said_so(string says, bool hungUp)
+    public async Task Only_a_close_before_the_SSH_banner_is_reported_as_SshConnectionClosed(string says, bool hungUp)
     {
         using StallingPeer peer = new(says, close: true);
         await using TestSshd sshd = await TestSshd.StartAsync();
@@ -147,7 +147,7 @@ public sealed class SshdLimitTests
     [InlineData("Not allowed at this time\r\n", "SshRateLimited", "PerSourcePenalties", true)]
     [InlineData("Exceeded MaxStartups\r\n", "SshConnectionClosed", "MaxStartups", false)]
     [InlineData("You are not welcome from 127.0.0.1.\nGo away", "SshConnectionClosed", "MaxStartups", false)]
-    public async Task B27_what_a_host_says_before_it_hangs_up_is_shown_with_the_limit_it_means(string says, string errorId, string limit, bool jumps)
+    public async Task The_message_of_a_host_that_closes_the_connection_is_shown_with_the_sshd_limit(string says, string errorId, string limit, bool jumps)
     {
         using StallingPeer peer = new(says, close: true);
         await using TestSshd sshd = await TestSshd.StartAsync();
@@ -161,7 +161,7 @@ public sealed class SshdLimitTests
     }
 
     [Fact]
-    public async Task B27_a_host_that_shuts_this_workstation_out_is_given_the_time_it_takes_and_few_attempts()
+    public async Task A_rate_limited_connection_is_retried_a_few_times_with_long_pauses()
     {
         using StallingPeer peer = new("Not allowed at this time\r\n", close: true);
         ResolvedSshTarget target = new("127.0.0.1", peer.Port, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, HangGuard.Limit);
@@ -188,7 +188,7 @@ public sealed class SshdLimitTests
     [InlineData("SshAuthenticationFailed", "10.0.0.6")]
     [InlineData("SshHostUnreachable", "10.0.0.6")]
     [InlineData("SshConnectionClosed", "jump.example.com")]
-    public async Task What_another_attempt_cannot_mend_or_has_been_tried_already_is_not_tried_again(string errorId, string subject)
+    public async Task Permanent_errors_and_errors_of_a_jump_host_are_not_retried(string errorId, string subject)
     {
         int attempts = 0;
         ResolvedSshTarget target = new("10.0.0.6", 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30));

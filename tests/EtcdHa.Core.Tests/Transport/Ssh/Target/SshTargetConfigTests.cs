@@ -26,7 +26,7 @@ public sealed class SshTargetConfigTests
         """;
 
     [Fact]
-    public void The_configuration_comes_before_the_defaults()
+    public void The_SSH_configuration_overrides_the_defaults()
     {
         ResolvedSshTarget target = Resolve(Everything, new EtcdSshTarget("etcd0"));
 
@@ -39,7 +39,7 @@ public sealed class SshTargetConfigTests
     }
 
     [Fact]
-    public void The_topology_comes_before_the_configuration_and_an_explicit_port_22_before_both()
+    public void The_topology_overrides_the_SSH_configuration_and_an_explicit_port_22_overrides_both()
     {
         EtcdSshSettings shared = new()
         {
@@ -84,11 +84,11 @@ public sealed class SshTargetConfigTests
     [InlineData("UserKnownHostsFile /run/user/%i/known", "/run/user/1000/known")]
     [InlineData("ProxyJump a,u@b:2022\nUserKnownHostsFile /%j", "/b")]
     [InlineData("UserKnownHostsFile /known%j", "/known")]
-    public void B22_Tokens_name_the_file_of_a_hosts_keys(string text, string file)
+    public void Tokens_in_UserKnownHostsFile_are_expanded(string text, string file)
         => Assert.Equal(file, Resolve("Host etcd0\n" + text, new EtcdSshTarget("etcd0")).KnownHostsFiles[0]);
 
     [Fact]
-    public void The_systems_file_counts_after_the_users_own_and_not_beside_one_that_is_named()
+    public void The_system_file_applies_after_the_user_file_but_not_with_an_explicit_ConfigFile()
     {
         FakeSshConfigFiles files = new()
         {
@@ -108,17 +108,17 @@ public sealed class SshTargetConfigTests
     [InlineData("KnownHostsCommand /khc %H", "SshConfigUnsupported")]
     [InlineData("KnownHostsCommand none", null)]
     [InlineData("Host other\nKnownHostsCommand /khc %H", null)]
-    public void B23_A_command_that_tells_host_keys_is_refused_where_it_counts(string text, string? errorId)
+    public void KnownHostsCommand_is_refused_only_if_it_applies_to_the_host(string text, string? errorId)
         => Assert.Equal(errorId, (Record.Exception(() => Resolve(text, new EtcdSshTarget("etcd0"))) as EtcdHaException)?.ErrorId);
 
     [Fact]
-    public void B24_A_final_block_counts_for_the_name_that_a_later_block_gives()
+    public void Match_final_sees_the_HostName_from_a_later_block()
         => Assert.Equal(
             "/kh.good",
             Resolve("Match final host 127.0.0.1\n UserKnownHostsFile /kh.good\nHost etcd0\n HostName 127.0.0.1", new EtcdSshTarget("etcd0")).KnownHostsFiles[0]);
 
     [Fact]
-    public void B30_A_block_that_runs_a_command_and_sets_nothing_is_in_nobodys_way()
+    public void An_empty_Match_exec_block_is_ignored()
         => Assert.Equal(
             "lab@etcd0",
             Resolve("Match host * exec \"gpg-connect-agent UPDATESTARTUPTTY /bye\"\nHost etcd0\n User lab", new EtcdSshTarget("etcd0")).ToString());
@@ -126,11 +126,11 @@ public sealed class SshTargetConfigTests
     [Theory]
     [InlineData("Host other\nProxyJump jump\nProxyCommand nc")]
     [InlineData("ProxyJump none\nProxyCommand nc\nRevokedHostKeys none\nIdentityAgent none\nCertificateFile none")]
-    public void What_does_not_concern_the_host_is_not_refused(string text) =>
+    public void Unsupported_settings_that_do_not_apply_to_the_host_are_not_refused(string text) =>
         Assert.Equal("me@etcd0", Resolve(text, new EtcdSshTarget("etcd0")).ToString());
 
     [Fact]
-    public void Certificates_agent_and_IdentitiesOnly_of_the_configuration_are_followed_unless_the_target_or_the_topology_says_otherwise()
+    public void Identity_settings_of_the_SSH_configuration_apply_unless_the_target_or_topology_overrides_them()
     {
         const string Config = "IdentityAgent ~/agent-%r\nCertificateFile ${KEYS}/lab-cert.pub\nCertificateFile /c/missing\nIdentitiesOnly yes\nIdentityFile ~/none";
 
@@ -149,11 +149,11 @@ public sealed class SshTargetConfigTests
     [InlineData("IdentityAgent $OTHER_AGENT", "/run/other.sock")]
     [InlineData("IdentityAgent $NOT_SET", null)]
     [InlineData("IdentityAgent ${KEYS}/sock", "/keys/sock")]
-    public void The_agent_is_the_one_the_environment_names_unless_the_configuration_says_otherwise(string text, string? agent) =>
+    public void The_agent_comes_from_the_environment_unless_IdentityAgent_overrides_it(string text, string? agent) =>
         Assert.Equal(agent, Resolve(text, new EtcdSshTarget("etcd0")).IdentityAgent);
 
     [Fact]
-    public void ProxyJump_gives_the_chain_each_hop_with_its_own_settings()
+    public void ProxyJump_resolves_to_a_chain_with_separate_settings_for_each_hop()
     {
         const string Config = """
             Host etcd0
@@ -181,7 +181,7 @@ public sealed class SshTargetConfigTests
     [Theory]
     [InlineData("ProxyJump jump")]
     [InlineData("ProxyCommand nc %h")]
-    public void Named_jump_hosts_come_before_the_configurations_way(string text)
+    public void Explicit_jump_hosts_override_ProxyJump_and_ProxyCommand(string text)
     {
         Assert.Empty(Resolve(text, new EtcdSshTarget("etcd0") { JumpHost = [] }).JumpHosts);
         Assert.Equal("me@topology", Assert.Single(Resolve("Host etcd0\n" + text, new EtcdSshTarget("etcd0"), new EtcdSshSettings { JumpHost = [new("topology")] }).JumpHosts).ToString());
@@ -193,7 +193,7 @@ public sealed class SshTargetConfigTests
     [InlineData("Host etcd0\nProxyJump etcd0", "SshJumpHostLoop")]
     [InlineData("Host etcd0\nProxyJump a\nHost a\nProxyJump b\nHost b\nProxyJump a", "SshJumpHostLoop")]
     [InlineData("Host etcd0\nProxyJump a1,a2,a3,a4,a5,a6,a7,a8,a9,a10,a11,a12,a13,a14,a15,a16,a17", "SshJumpHostsTooMany")]
-    public void A_chain_that_does_not_end_is_refused(string text, string errorId) =>
+    public void A_jump_host_chain_that_loops_or_is_too_long_is_refused(string text, string errorId) =>
         Assert.Equal(errorId, Assert.Throws<EtcdTopologyException>(() => Resolve(text, new EtcdSshTarget("etcd0"))).ErrorId);
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class SshTargetConfigTests
     }
 
     [Fact]
-    public void Revoked_keys_and_hashed_names_are_followed()
+    public void RevokedHostKeys_and_HashKnownHosts_are_applied()
     {
         ResolvedSshTarget target = Resolve("RevokedHostKeys ~/.ssh/revoked\nHashKnownHosts yes", new EtcdSshTarget("etcd0"));
         ResolvedSshTarget plain = Resolve("RevokedHostKeys none\nHashKnownHosts no", new EtcdSshTarget("etcd0"));
@@ -219,7 +219,7 @@ public sealed class SshTargetConfigTests
     [Theory]
     [InlineData("no")]
     [InlineData("off")]
-    public void Unchecked_host_keys_are_checked_all_the_same_and_that_is_said(string value)
+    public void Disabled_StrictHostKeyChecking_is_ignored_with_a_notice(string value)
     {
         ResolvedSshTarget target = Resolve("StrictHostKeyChecking " + value, new EtcdSshTarget("etcd0"));
 
@@ -228,7 +228,7 @@ public sealed class SshTargetConfigTests
     }
 
     [Fact]
-    public void Another_file_or_none_takes_the_place_of_the_users_own()
+    public void ConfigFile_replaces_or_disables_the_user_configuration()
     {
         EtcdSshTarget target = new("etcd0");
 
@@ -240,7 +240,7 @@ public sealed class SshTargetConfigTests
     }
 
     [Fact]
-    public void A_member_without_target_is_asked_for_by_its_address()
+    public void A_member_without_an_SSH_target_is_matched_by_its_address()
     {
         EtcdMember member = new("infra0", "10.0.0.6");
         EtcdTopology topology = new() { Members = [member], KubernetesVersion = "v1.34.0" };

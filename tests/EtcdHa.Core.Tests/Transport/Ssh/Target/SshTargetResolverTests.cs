@@ -27,7 +27,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void The_topology_comes_before_the_defaults_and_the_member_before_the_topology()
+    public void The_member_overrides_the_topology_and_the_topology_overrides_the_defaults()
     {
         EtcdTopology topology = Topology(new EtcdSshSettings
         {
@@ -59,7 +59,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void Settings_ssh_config_does_not_know_come_from_the_target_then_the_topology_then_a_default()
+    public void Settings_outside_ssh_config_come_from_the_target_then_the_topology_then_the_default()
     {
         EtcdSshSettings shared = new() { CommandTimeout = TimeSpan.FromSeconds(9), SudoMode = EtcdSudoMode.NonInteractive, AllowWeakAlgorithms = true };
         EtcdSshTarget named = new("host") { CommandTimeout = TimeSpan.FromSeconds(8), SudoMode = EtcdSudoMode.None, AllowWeakAlgorithms = false };
@@ -74,7 +74,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void A_password_goes_with_its_user_and_to_no_jump_host()
+    public void A_password_applies_to_its_user_and_never_to_a_jump_host()
     {
         using SecureString given = new();
         using SecureString targets = new();
@@ -92,7 +92,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void A_certificate_that_was_named_must_be_there()
+    public void A_missing_certificate_file_is_refused()
     {
         EtcdSshAuthenticationException error = Assert.Throws<EtcdSshAuthenticationException>(
             () => _resolver.Resolve(new EtcdSshTarget("host") { CertificateFile = ["~/none-cert.pub"] }));
@@ -101,7 +101,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void A_key_file_that_was_named_must_be_there()
+    public void A_missing_identity_file_is_refused()
     {
         EtcdSshAuthenticationException error = Assert.Throws<EtcdSshAuthenticationException>(
             () => _resolver.Resolve(Member(null), Topology(new EtcdSshSettings { IdentityFile = ["~/lab", "~/none"] })));
@@ -123,7 +123,7 @@ public sealed class SshTargetResolverTests
     }
 
     [Fact]
-    public void A_fingerprint_pins_unless_the_target_says_otherwise()
+    public void A_fingerprint_implies_the_Pinned_policy_unless_the_target_sets_another()
     {
         EtcdTopology topology = Topology(new EtcdSshSettings { HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew });
         EtcdSshTarget target = new("host") { HostKeyFingerprint = Fingerprint + "=" };
@@ -141,7 +141,7 @@ public sealed class SshTargetResolverTests
     [InlineData("SHA256:short")]
     [InlineData("47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU")]
     [InlineData("MD5:16:27:ac:a5:76:28:2d:36:63:1b:56:4d:eb:df:a6:48")]
-    public void Pinning_needs_a_whole_SHA256_fingerprint(string? fingerprint)
+    public void Pinning_requires_a_complete_SHA256_fingerprint(string? fingerprint)
     {
         EtcdSshTarget target = new("host") { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = fingerprint };
 

@@ -27,7 +27,7 @@ public sealed class FleetScheduleTests() : CommandTest
     [InlineData(1, 1, 2)]
     [InlineData(1, 3, 4)]
     [InlineData(3, 0, 3)]
-    public void Changes_start_at_the_failure_limit_and_each_success_adds_one(int limit, int successes, int parallel)
+    public void Parallel_changes_start_at_the_failure_limit_and_each_success_allows_one_more(int limit, int successes, int parallel)
     {
         _schedule = new(new(10, limit, ChangesClusters: true, StopsOnError: false));
         FleetSchedule.Turn[] turns = Start(10);
@@ -52,7 +52,7 @@ public sealed class FleetScheduleTests() : CommandTest
     }
 
     [Fact]
-    public async Task A_cluster_asks_only_after_the_earlier_clusters()
+    public async Task A_cluster_prompts_only_after_the_earlier_clusters()
     {
         FleetSchedule.Turn[] turns = Start(2);
         Task<bool?> second = Confirm(turns[1]);
@@ -75,7 +75,7 @@ public sealed class FleetScheduleTests() : CommandTest
     }
 
     [Fact]
-    public async Task A_cluster_that_is_being_changed_may_ask_again_after_the_failure_limit()
+    public async Task A_cluster_that_is_being_changed_may_prompt_again_after_the_failure_limit_is_reached()
     {
         FleetSchedule.Turn[] turns = Start(2);
         await Confirm(turns[0]);

@@ -237,7 +237,7 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     [Theory]
     [InlineData("")]
     [InlineData("-Refresh")]
-    public void An_import_that_fails_for_one_cluster_goes_on_with_the_others(string options)
+    public void An_import_that_fails_for_one_cluster_continues_with_the_others(string options)
     {
         ScriptResult result = Session.Invoke($"{Clusters} | ForEach-Object Topology | Import-EtcdCluster {options}");
 
