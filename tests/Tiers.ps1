@@ -73,7 +73,7 @@ $soakFolders = [ordered] @{
     runbooks      = 'Runbooks'
     recovery      = 'Membership', 'Restore', 'Backup'
     operations    = 'Certificates', 'CaRotation', 'Upgrade', 'Maintenance', 'ControlPlane'
-    safety        = 'Cluster', 'Status', 'Spec'
+    safety        = 'Cluster', 'Status', 'Configuration'
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
 }
 

@@ -20,7 +20,7 @@ internal static class HelpFiles
         DocPage[] references =
         [
             ErrorPage.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
-            TopologyPage.Write(Path.Combine(root, "src/EtcdHa.Core/Spec/Topology/etcd-topology.schema.json")),
+            TopologyPage.Write(Path.Combine(root, "src/EtcdHa.Core/Configuration/Topology/etcd-topology.schema.json")),
         ];
         var docs = DocSet.Load(root, references);
         CmdletHelp[] cmdlets = [.. Cmdlets(root).Select(cmdlet => new CmdletHelp(cmdlet, texts, docs))];

@@ -1,5 +1,5 @@
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Benchmarks;
 

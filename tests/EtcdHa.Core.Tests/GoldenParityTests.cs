@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 

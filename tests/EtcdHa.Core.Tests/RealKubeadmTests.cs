@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests;

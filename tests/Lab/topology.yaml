@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../src/EtcdHa.Core/Spec/Topology/etcd-topology.schema.json
+# yaml-language-server: $schema=../../src/EtcdHa.Core/Configuration/Topology/etcd-topology.schema.json
 # The lab's three hosts. Kubernetes 1.33 is the newest whose etcd, 3.5, Debian carries. `lab up` copies this file beside the lab's keys
 # with the paths and the tag that hold there: the newest 3.5 of its images, which come from Debian's suites of that day.
 apiVersion: etcdha/v1

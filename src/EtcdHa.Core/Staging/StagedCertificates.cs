@@ -1,6 +1,6 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Staging;
 

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Completion;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Completion;
 

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Globalization;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Completion;
 

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Completion;
 

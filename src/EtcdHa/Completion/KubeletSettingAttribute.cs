@@ -1,8 +1,8 @@
 using System.Collections;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 

@@ -1,5 +1,5 @@
 using System.Collections;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Completion;
 

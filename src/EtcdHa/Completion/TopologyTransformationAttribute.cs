@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;

@@ -1,9 +1,9 @@
 using System.Collections;
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Formatting;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Host;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Host;
 

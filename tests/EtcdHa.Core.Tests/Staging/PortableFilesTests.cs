@@ -1,6 +1,6 @@
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Staging;
 
@@ -67,5 +67,5 @@ public sealed class PortableFilesTests : IDisposable
         Assert.Equal([_folder[$"manifests/{expected}.yaml"]], Directory.GetFiles(_folder["manifests"]));
     }
 
-    private static EtcdTopology AsWritten(string file) => Core.Spec.Topology.TopologyFile.Read(File.ReadAllText(file), file);
+    private static EtcdTopology AsWritten(string file) => Core.Configuration.Topology.TopologyFile.Read(File.ReadAllText(file), file);
 }

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Staging;
 

@@ -23,7 +23,7 @@ public class ImportTests
         using var session = new PowerShellSession();
         Assert.Equal("ubuntu@h:2222", session.Invoke("[EtcdHa.EtcdSshTarget] 'ubuntu@h:2222'").RequireNoErrors().Text());
         session.Invoke(UseCore).RequireNoErrors();
-        Assert.Equal("False", session.Invoke("$null -ne ('EtcdHa.Core.Spec.Releases.KubernetesReleases' -as [type])").RequireNoErrors().Text());
+        Assert.Equal("False", session.Invoke("$null -ne ('EtcdHa.Core.Configuration.Releases.KubernetesReleases' -as [type])").RequireNoErrors().Text());
     }
 
     [Fact]

@@ -9,7 +9,7 @@ internal static partial class CoreFolders
     /// <summary>A folder may use only the folders before it. Subfolders that are not listed belong to their parent.</summary>
     public static readonly string[] Order =
     [
-        "Spec/Yaml", "Spec/Releases", "Spec/Topology",
+        "Configuration/Yaml", "Configuration/Releases", "Configuration/Topology",
         "Documents/Kubeadm", "Documents/Pki", "Documents/Kubelet", "Documents/StaticPods", "Documents/Snapshots", "Documents/Steps",
         "Transport/Shell", "Transport/Ssh",
         "Host", "Cluster", "Staging", "Engine",

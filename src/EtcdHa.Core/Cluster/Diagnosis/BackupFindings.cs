@@ -1,6 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 

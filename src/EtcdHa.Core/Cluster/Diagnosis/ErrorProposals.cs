@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

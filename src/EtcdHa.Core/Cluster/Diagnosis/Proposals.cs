@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;

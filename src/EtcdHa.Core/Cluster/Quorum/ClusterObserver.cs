@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

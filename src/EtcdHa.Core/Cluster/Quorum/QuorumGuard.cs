@@ -1,9 +1,9 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;

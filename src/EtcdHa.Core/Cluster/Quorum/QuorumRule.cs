@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Cluster.Quorum;

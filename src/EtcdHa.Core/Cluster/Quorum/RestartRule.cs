@@ -1,6 +1,6 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 

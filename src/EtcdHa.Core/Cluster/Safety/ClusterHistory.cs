@@ -1,9 +1,9 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 

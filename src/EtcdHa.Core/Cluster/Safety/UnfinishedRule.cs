@@ -1,5 +1,5 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 

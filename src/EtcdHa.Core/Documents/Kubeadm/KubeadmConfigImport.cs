@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 

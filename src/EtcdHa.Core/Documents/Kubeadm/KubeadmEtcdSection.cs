@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.Pki;
 

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Numerics;
 using System.Text;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 

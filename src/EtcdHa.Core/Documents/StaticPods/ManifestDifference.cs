@@ -1,5 +1,5 @@
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 

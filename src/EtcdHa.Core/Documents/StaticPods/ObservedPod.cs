@@ -1,6 +1,6 @@
 using System.Globalization;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
 
 namespace EtcdHa.Core.Documents.StaticPods;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 

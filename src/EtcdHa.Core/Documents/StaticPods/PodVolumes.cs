@@ -1,4 +1,4 @@
-using EtcdHa.Core.Spec.Yaml;
+using EtcdHa.Core.Configuration.Yaml;
 using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
 
 namespace EtcdHa.Core.Documents.StaticPods;

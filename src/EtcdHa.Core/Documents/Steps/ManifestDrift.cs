@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.Steps;
 

@@ -1,7 +1,7 @@
 using System.Text;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Steps;
 

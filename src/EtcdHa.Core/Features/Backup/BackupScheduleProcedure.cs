@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Features.Backup;
 

@@ -2,11 +2,11 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;

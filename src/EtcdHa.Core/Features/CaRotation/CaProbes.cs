@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;

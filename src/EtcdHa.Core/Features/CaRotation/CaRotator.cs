@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;

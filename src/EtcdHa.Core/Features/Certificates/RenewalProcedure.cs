@@ -1,10 +1,10 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Certificates;

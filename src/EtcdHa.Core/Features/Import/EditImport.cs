@@ -1,9 +1,9 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;

@@ -1,6 +1,8 @@
 using System.Buffers.Text;
 using System.Text;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
@@ -10,8 +12,6 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Spec.Yaml;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Text;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

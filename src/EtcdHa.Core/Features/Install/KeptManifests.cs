@@ -1,9 +1,9 @@
 using System.Text;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 

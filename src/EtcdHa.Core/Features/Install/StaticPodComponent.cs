@@ -1,8 +1,8 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;

@@ -1,4 +1,5 @@
 using System.Net;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -7,7 +8,6 @@ using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Migration;
 

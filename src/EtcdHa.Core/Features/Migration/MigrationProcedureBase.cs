@@ -1,11 +1,11 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Migration;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
 

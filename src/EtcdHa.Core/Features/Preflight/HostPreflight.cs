@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Features.Preflight;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Features.Preflight.CheckResult;
 

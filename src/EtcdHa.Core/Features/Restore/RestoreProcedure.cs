@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -5,7 +6,6 @@ using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Features.Status;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Features.Upgrade;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 

@@ -1,5 +1,5 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubelet;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;

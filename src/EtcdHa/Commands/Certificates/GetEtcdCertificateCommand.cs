@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Certificates;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;

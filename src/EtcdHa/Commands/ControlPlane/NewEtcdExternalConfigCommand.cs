@@ -1,6 +1,6 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;

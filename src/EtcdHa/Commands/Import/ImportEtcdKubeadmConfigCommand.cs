@@ -1,6 +1,6 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Staging;
 using EtcdHa.Errors;
 using EtcdHa.Paths;

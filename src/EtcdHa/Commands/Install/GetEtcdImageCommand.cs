@@ -1,7 +1,7 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -121,7 +121,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])
         {
             IReadOnlyList<EtcdImageReference> images = await HostKubeadm.ImagesAsync(
-                connector, target, version is null ? null : Core.Spec.Releases.KubernetesVersion.Parse(version), cancellationToken);
+                connector, target, version is null ? null : Core.Configuration.Releases.KubernetesVersion.Parse(version), cancellationToken);
             pipeline.WriteObjects(images.Where(IsDesired));
         }
     }

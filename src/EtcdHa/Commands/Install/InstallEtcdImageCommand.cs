@@ -1,8 +1,8 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Commands;
 

@@ -1,8 +1,8 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Import;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;

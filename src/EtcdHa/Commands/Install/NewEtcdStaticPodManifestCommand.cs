@@ -1,7 +1,7 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;

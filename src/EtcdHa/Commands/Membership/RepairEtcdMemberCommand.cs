@@ -1,8 +1,8 @@
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 

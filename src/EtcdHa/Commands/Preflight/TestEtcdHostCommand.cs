@@ -1,7 +1,7 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Ssh.Target;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Management.Automation.Language;
 using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using FsCheck;
 using FsCheck.Fluent;
 

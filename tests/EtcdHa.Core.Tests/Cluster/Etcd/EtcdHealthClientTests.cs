@@ -3,7 +3,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 

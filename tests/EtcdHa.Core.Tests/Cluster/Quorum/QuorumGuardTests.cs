@@ -1,12 +1,12 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Shell;

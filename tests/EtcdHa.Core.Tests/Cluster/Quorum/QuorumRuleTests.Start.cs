@@ -1,10 +1,10 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdQuorumAction;
 
 namespace EtcdHa.Core.Tests.Cluster.Quorum;

@@ -1,8 +1,8 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Spec.Topology;
 using static EtcdHa.EtcdQuorumAction;
 using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumVerdict;

@@ -1,10 +1,10 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using FsCheck;
 using FsCheck.Fluent;
 using YamlDotNet.RepresentationModel;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using YamlDotNet.RepresentationModel;
 
 namespace EtcdHa.Core.Tests.Documents.Kubeadm;

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using FsCheck;
 using FsCheck.Fluent;
 

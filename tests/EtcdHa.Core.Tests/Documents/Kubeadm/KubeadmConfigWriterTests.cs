@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using FsCheck;
 using FsCheck.Fluent;
 using YamlDotNet.RepresentationModel;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Tests.Documents.Pki;
 

@@ -1,6 +1,6 @@
 using System.Net;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Spec.Topology;
 using FsCheck;
 using FsCheck.Fluent;
 

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Documents.StaticPods;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Documents.StaticPods;
 

@@ -2,8 +2,8 @@ using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Tests.Cluster.Etcd;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Backup;
 

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.Import;

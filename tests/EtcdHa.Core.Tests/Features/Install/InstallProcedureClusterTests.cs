@@ -1,6 +1,6 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Spec.Topology;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 

@@ -2,8 +2,8 @@ using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
-using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;

@@ -1,7 +1,7 @@
 using System.Net;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;

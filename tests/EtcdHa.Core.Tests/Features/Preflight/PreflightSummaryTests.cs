@@ -1,5 +1,5 @@
 using EtcdHa.Core.Features.Preflight;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;
 

@@ -1,13 +1,13 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.Restore;

@@ -3,8 +3,8 @@ using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 

@@ -1,7 +1,7 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.Restore;

@@ -1,12 +1,12 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Features.Status.Html;
-using EtcdHa.Core.Spec.Releases;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Features.Install;
 using EtcdHa.Core.Tests.Host;

@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Features.Uninstall;

@@ -1,6 +1,6 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Upgrade;
-using EtcdHa.Core.Spec.Releases;
-using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Upgrade;
 

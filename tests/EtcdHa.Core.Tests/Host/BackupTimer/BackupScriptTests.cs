@@ -1,9 +1,9 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Spec.Topology;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Host.BackupTimer;
 

@@ -1,7 +1,7 @@
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.DataDirectory;

@@ -1,6 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Files;

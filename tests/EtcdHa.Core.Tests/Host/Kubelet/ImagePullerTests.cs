@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;

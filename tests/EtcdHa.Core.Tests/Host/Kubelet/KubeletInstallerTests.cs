@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Tests.Spec.Topology;
+using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.Kubelet;

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Spec.Releases;
+using EtcdHa.Core.Configuration.Releases;
 using static EtcdHa.Core.Features.Status.Html.Elements;
 using static EtcdHa.Core.Features.Status.Html.Markup;
 

@@ -1,4 +1,4 @@
-using EtcdHa.Core.Spec.Topology;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;

@@ -1,0 +1,63 @@
+using System.Text.RegularExpressions;
+
+namespace EtcdHa.Core.Configuration.Topology;
+
+/// <summary>Builds the PowerShell command lines that messages suggest to the operator.</summary>
+internal static partial class CommandText
+{
+    /// <summary>The name of the default staging folder, which is next to the topology file.</summary>
+    public const string StagingName = "etcd-staging";
+
+    /// <summary>
+    /// Returns a command line that runs a cmdlet on a cluster. A topology without a file is referred to as <c>$topology</c>.
+    /// </summary>
+    /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
+    /// <param name="arguments">The remaining arguments, already quoted.</param>
+    public static string For(EtcdTopology topology, string cmdlet, string arguments = "")
+        => (topology.Path is { } path ? $"{cmdlet} {Quote(path)} {arguments}" : $"$topology | {cmdlet} {arguments}").TrimEnd();
+
+    /// <summary>
+    /// Returns the command line that updates a stale topology. A topology without a file is referred to as <c>$topology</c>.
+    /// </summary>
+    /// <param name="stagingPath">The absolute path of the staging folder.</param>
+    public static string Refresh(EtcdTopology topology, string stagingPath)
+        => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
+            + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
+
+    /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
+    public static string Argument(string text)
+    {
+        // PowerShell would read a word such as 1e5 or 10kb as a number, and convert it back to a different text.
+        bool isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')
+            && (char.IsAsciiLetter(text[0]) || (char.IsAsciiDigit(text[0]) && text.Count(c => c == '.') > 1));
+        return isPlain ? text : Quote(text);
+    }
+
+    /// <summary>Returns a text as a PowerShell string literal that fits one line and has no control characters.</summary>
+    public static string Quote(string text)
+    {
+        // PowerShell takes this argument for its stop-parsing token, even in quotes.
+        if (text == "--%")
+        {
+            return $"('{text}')";
+        }
+
+        if (!Unprintable().IsMatch(text))
+        {
+            return $"'{SingleQuote().Replace(text, "$0$0")}'";
+        }
+
+        string escaped = SpecialInDoubleQuotes().Replace(text, "`$0");
+        return $"\"{Unprintable().Replace(escaped, c => $"`u{{{(int)c.Value[0]:x}}}")}\"";
+    }
+
+    // PowerShell also treats typographic quotation marks as quotes (language specification, 2.3.5.2).
+    [GeneratedRegex(@"['\u2018-\u201B]")]
+    private static partial Regex SingleQuote();
+
+    [GeneratedRegex(@"[`$""\u201C-\u201E]")]
+    private static partial Regex SpecialInDoubleQuotes();
+
+    [GeneratedRegex(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]")]
+    private static partial Regex Unprintable();
+}

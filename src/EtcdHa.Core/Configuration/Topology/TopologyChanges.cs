@@ -1,0 +1,70 @@
+namespace EtcdHa.Core.Configuration.Topology;
+
+/// <summary>
+/// Updates the topology in the user's file after a command. Each method copies only the fields that one kind of command changes.
+/// </summary>
+internal static class TopologyChanges
+{
+    /// <summary>Applies a membership change.</summary>
+    /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
+    public static EtcdTopology WithMemberOf(this EtcdTopology file, EtcdTopology desired, EtcdMember changed)
+    {
+        EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
+            ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
+        EtcdMember? now = old is null ? null : old.At(changed.Address) with { Name = changed.Name, SshTarget = changed.SshTarget };
+        return file with
+        {
+            ClusterId = desired.ClusterId ?? file.ClusterId,
+            ClusterUid = desired.ClusterUid ?? file.ClusterUid,
+            CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
+
+            // A generated token is stored in the staging folder, not in the user's file.
+            InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
+            Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
+                : now is null ? [.. file.Members, changed]
+                : [.. file.Members.Select(m => m == old ? now : m)],
+        };
+    }
+
+    /// <summary>Applies a version change. It includes the extra arguments, because flag names depend on the etcd version.</summary>
+    public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
+    {
+        KubernetesVersion = desired.KubernetesVersion,
+        KubeadmApiVersion = desired.KubeadmApiVersion,
+        ImageTag = desired.ImageTag,
+        ImageDigest = desired.ImageDigest,
+        ExtraArgs = desired.ExtraArgs,
+        Members =
+        [
+            .. file.Members.Select(
+                m => desired.Members.FirstOrDefault(d => d.Name == m.Name) is { } now ? m with { ExtraArgs = now.ExtraArgs } : m),
+        ],
+    };
+
+    /// <summary>Applies the settings that <c>Import-EtcdCluster -Refresh</c> read from the hosts.</summary>
+    public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
+    {
+        ClusterId = refreshed.ClusterId,
+        ClusterUid = refreshed.ClusterUid,
+        CaKeyHost = refreshed.CaKeyHost,
+        BackupSchedule = refreshed.BackupSchedule,
+        InitialClusterToken = refreshed.InitialClusterToken,
+        IsTokenGenerated = refreshed.IsTokenGenerated,
+        ImageRepository = refreshed.ImageRepository,
+        ImageName = refreshed.ImageName,
+        OmittedArgs = refreshed.OmittedArgs,
+        Patches = refreshed.Patches,
+        KeyAlgorithm = refreshed.KeyAlgorithm,
+        CertificateValidity = refreshed.CertificateValidity,
+        CaCertificateValidity = refreshed.CaCertificateValidity,
+        HealthCheckTimeout = refreshed.HealthCheckTimeout,
+        ExtraEnvs = refreshed.ExtraEnvs,
+        ServerCertSans = refreshed.ServerCertSans,
+        PeerCertSans = refreshed.PeerCertSans,
+        Members =
+        [
+            .. refreshed.Members.Select(m => file.Members.FirstOrDefault(f => (f.Name, f.Address) == (m.Name, m.Address)) is { } listed
+                ? m with { SshTarget = listed.SshTarget } : m),
+        ],
+    };
+}

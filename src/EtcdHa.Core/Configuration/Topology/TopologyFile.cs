@@ -1,0 +1,44 @@
+namespace EtcdHa.Core.Configuration.Topology;
+
+/// <summary>
+/// Reads and writes a topology as one YAML file that can be kept in git. Fields have kubeadm's names where kubeadm has an equivalent. A
+/// misspelled field is an error. kubeadm only warns about one, and then often issues certificates with missing SANs.
+/// </summary>
+internal static class TopologyFile
+{
+    public const string ApiVersion = "etcdha/v1";
+    public const string Kind = "EtcdTopology";
+
+    /// <summary>
+    /// The value of <c>initialClusterToken</c> that runs etcd without a token. If the field is omitted, a token is generated (see
+    /// <see cref="EtcdTopology.IsTokenGenerated"/>).
+    /// </summary>
+    public const string NoToken = "none";
+
+    /// <summary>The name of the JSON Schema file that is written next to a topology file.</summary>
+    public const string SchemaFileName = "etcd-topology.schema.json";
+
+    private const string SchemaResource = "etcd-topology.schema.json";
+
+    /// <summary>The JSON Schema (draft 2020-12) of the topology file, for editors.</summary>
+    public static string Schema
+    {
+        get
+        {
+            using Stream stream = typeof(TopologyFile).Assembly.GetManifestResourceStream(SchemaResource)!;
+            using var reader = new StreamReader(stream);
+            return reader.ReadToEnd();
+        }
+    }
+
+    /// <summary>Checks the structure and the types of the fields. <see cref="TopologyRules.Validate"/> checks their values.</summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, with the position as <c>file(line,column)</c>: the text is not YAML,
+    /// or a field is unknown, duplicated, missing or of the wrong type.</exception>
+    public static EtcdTopology Read(string yaml, string fileName) => TopologyFileReader.Read(yaml, fileName);
+
+    /// <summary>
+    /// Serializes a topology as YAML. The text has only non-default values, in a fixed order, with LF line endings. Parsing the text yields
+    /// an equal topology.
+    /// </summary>
+    public static string Write(EtcdTopology topology) => TopologyFileWriter.Write(topology);
+}

@@ -1,0 +1,153 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Yaml;
+
+namespace EtcdHa.Core.Configuration.Topology;
+
+internal static class TopologyFileReader
+{
+    public static EtcdTopology Read(string yaml, string fileName)
+    {
+        YamlTree root = YamlMapReader.Parsed(fileName, () => YamlTree.Parse(yaml));
+        var map = new YamlMapReader(fileName, "the topology", root, TopologyFileFields.Topology);
+        if (map.Text("apiVersion") != TopologyFile.ApiVersion || map.Text("kind") != TopologyFile.Kind)
+        {
+            throw map.Error(map.Node, EtcdError.TopologyFileKindInvalid, TopologyFile.ApiVersion, TopologyFile.Kind);
+        }
+
+        var defaults = new EtcdTopology { Members = [], KubernetesVersion = map.RequiredText("kubernetesVersion") };
+        string? token = map.Text("initialClusterToken");
+        EtcdTopology topology = defaults with
+        {
+            Name = map.Text("name"),
+            KubeadmApiVersion = map.Text("kubeadmApiVersion"),
+            ImageRepository = map.Text("imageRepository"),
+            ImageTag = map.Text("imageTag"),
+            DataDirectory = map.Text("dataDir") ?? defaults.DataDirectory,
+            CertificatesDirectory = map.Text("certificatesDir") ?? defaults.CertificatesDirectory,
+            ClientPort = map.Number("clientPort") ?? defaults.ClientPort,
+            PeerPort = map.Number("peerPort") ?? defaults.PeerPort,
+            MetricsPort = map.Number("metricsPort") ?? defaults.MetricsPort,
+            KeyAlgorithm = map.Choice("encryptionAlgorithm", KeyAlgorithmNames.Find, KeyAlgorithmNames.All) ?? defaults.KeyAlgorithm,
+            CertificateValidity = map.Duration("certificateValidityPeriod") ?? defaults.CertificateValidity,
+            CaCertificateValidity = map.Duration("caCertificateValidityPeriod") ?? defaults.CaCertificateValidity,
+            CaKeyHost = map.Text("caKeyHost"),
+            Kubelet = KubeletFields.Read(map),
+            ThroughSsh = map.Boolean("throughSsh") ?? false,
+            HealthCheckTimeout = map.Duration("healthCheckTimeout") ?? defaults.HealthCheckTimeout,
+            InitialClusterToken = token == TopologyFile.NoToken ? null : token,
+            IsTokenGenerated = token is null || (token != TopologyFile.NoToken && map.Boolean("initialClusterTokenGenerated") == true),
+            ClusterId = map.Text("clusterId"),
+            ClusterUid = map.Text("clusterUid"),
+            ServerCertSans = map.Texts("serverCertSANs") ?? [],
+            PeerCertSans = map.Texts("peerCertSANs") ?? [],
+            ExtraArgs = [.. Arguments(map)],
+            ExtraEnvs = [.. Variables(map)],
+            OmittedArgs = map.Texts("omitArgs") ?? [],
+            Patches = [.. PatchFields.Read(map)],
+            CisHardening = map.Boolean("cisHardening") ?? false,
+            ManagedBy = Choice<EtcdManager>(map, "managedBy") ?? EtcdManager.EtcdHa,
+            Unmanaged = (map.Items("unmanaged") ?? []).Aggregate(EtcdUnmanagedFiles.None, (all, item) => all | Unmanaged(map, item)),
+            Ssh = map.Map("ssh", "ssh", TopologyFileFields.Ssh) is YamlMapReader ssh ? SshOptions(new EtcdSshSettings(), ssh) : new(),
+            ControlPlane = map.Items("controlPlane")?.Select(node => SshTarget(map, node, "control plane host")).ToArray(),
+            ControlPlaneCertificatesDirectory = map.Text("controlPlaneCertificatesDir") ?? defaults.ControlPlaneCertificatesDirectory,
+            BackupSchedule = BackupScheduleFields.Read(map),
+            Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
+        };
+        return map.Text("image") is not { } image ? topology
+            : (topology.ImageRepository ?? topology.ImageTag) is null ? EtcdImage.With(topology, image)
+            : throw map.Error(
+                map.Find("image")!, EtcdError.TopologyFileValueInvalid, "image", image, "either image, or imageRepository and imageTag");
+    }
+
+    private static EtcdUnmanagedFiles Unmanaged(YamlMapReader map, YamlTree item) => map.TextOf(item, "an item of unmanaged") switch
+    {
+        nameof(EtcdUnmanagedFiles.Kubelet) => EtcdUnmanagedFiles.Kubelet,
+        nameof(EtcdUnmanagedFiles.KubeadmConfig) => EtcdUnmanagedFiles.KubeadmConfig,
+        var other => throw map.Error(item, EtcdError.TopologyFileValueInvalid, "unmanaged", other, "Kubelet or KubeadmConfig"),
+    };
+
+    private static EtcdMember Member(YamlMapReader map) => new(map.RequiredText("name"), map.RequiredText("address"))
+    {
+        DnsName = map.Text("dnsName"),
+        ClientPort = map.Number("clientPort"),
+        PeerPort = map.Number("peerPort"),
+        MetricsPort = map.Number("metricsPort"),
+        ServerCertSans = map.Texts("serverCertSANs") ?? [],
+        PeerCertSans = map.Texts("peerCertSANs") ?? [],
+        ExtraArgs = [.. Arguments(map)],
+        ExtraEnvs = [.. Variables(map)],
+        Kubelet = KubeletFields.Read(map),
+        OmittedArgs = map.Texts("omitArgs") ?? [],
+        Patches = [.. PatchFields.Read(map)],
+        SshTarget = SshTarget(map),
+    };
+
+    // extraArgs can be a list, as in kubeadm's v1beta4, or a mapping, as in older API versions.
+    private static IEnumerable<EtcdNameValue> Arguments(YamlMapReader map) => map.Find("extraArgs") is YamlMap free
+        ? free.Entries.Select(e => new EtcdNameValue(e.Key.Value, map.Literal(e.Value, $"extra argument {e.Key.Value}")))
+        : map.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
+            .Select(a => new EtcdNameValue(a.RequiredText("name"), a.RequiredLiteral("value")));
+
+    private static IEnumerable<EtcdEnvironmentVariable> Variables(YamlMapReader map)
+        => map.Maps("extraEnvs", "environment variable", EnvironmentFields.Variable).Select(EnvironmentFields.Read);
+
+    // Reads the SSH options of a topology or of a single host.
+    private static T SshOptions<T>(T ssh, YamlMapReader map)
+        where T : EtcdSshOptions
+    {
+        EtcdSshOptions options = ssh;
+        return (T)(options with
+        {
+            UserName = map.Text("user"),
+            Port = map.Number("port"),
+            IdentityFile = map.Texts("identityFile"),
+            CertificateFile = map.Texts("certificateFile"),
+            IdentitiesOnly = map.Boolean("identitiesOnly"),
+            IdentityAgent = map.Text("identityAgent"),
+            KnownHostsFile = map.Texts("knownHostsFile"),
+            HostKeyPolicy = Choice<EtcdHostKeyPolicy>(map, "hostKeyPolicy"),
+            ConnectTimeout = map.Duration("connectTimeout"),
+            CommandTimeout = map.Duration("commandTimeout"),
+            SudoMode = Choice<EtcdSudoMode>(map, "sudoMode"),
+            JumpHost = JumpHosts(map),
+            AllowWeakAlgorithms = map.Boolean("allowWeakAlgorithms"),
+        });
+    }
+
+    private static EtcdSshTarget? SshTarget(YamlMapReader member) =>
+        member.Find("ssh") is YamlTree node ? SshTarget(member, node, "ssh of member") : null;
+
+    private static EtcdSshTarget[]? JumpHosts(YamlMapReader map) =>
+        map.Items("jumpHost")?.Select(node => SshTarget(map, node, "jump host")).ToArray();
+
+    private static EtcdSshTarget SshTarget(YamlMapReader parent, YamlTree node, string what)
+    {
+        if (node is not YamlMap)
+        {
+            string text = parent.TextOf(node, what);
+            try
+            {
+                return new EtcdSshTarget(text);
+            }
+            catch (EtcdTopologyException e)
+            {
+                throw parent.Error(
+                    e, node, EtcdError.TopologyFileValueInvalid, what, text, "[user@]host[:port], or a YAML mapping with a 'host' field");
+            }
+        }
+
+        YamlMapReader map = parent.Map(node, what, TopologyFileFields.SshTarget);
+        var target = new EtcdSshTarget(map.RequiredText("host"), null, null)
+        {
+            HostKeyFingerprint = map.Text("hostKeyFingerprint"),
+            ConfigFile = map.Text("configFile"),
+        };
+        return SshOptions(target, map);
+    }
+
+    public static T? Choice<T>(YamlMapReader map, string field)
+        where T : struct, Enum => map.Choice(
+        field,
+        name => Enum.GetValues<T>().Where(p => p.ToString() == name).Select(p => (T?)p).FirstOrDefault(),
+        Enum.GetNames<T>());
+}

@@ -1,0 +1,23 @@
+namespace EtcdHa.Core.Configuration.Topology;
+
+/// <summary>
+/// The volume for a write-ahead log outside the data directory. etcd creates the log under a temporary name and renames it (wal.Create), so
+/// the volume is the parent of the log's directory.
+/// </summary>
+internal static class WalVolume
+{
+    public const string Flag = "wal-dir";
+
+    /// <summary>Returns the host directory to mount for a member; null if the member needs no such volume.</summary>
+    public static string? Of(EtcdTopology topology, EtcdMember member)
+        => member.ExtraValue(topology, Flag) is { } log ? DirectoryOf(log, topology.DataDirectory) : null;
+
+    /// <summary>
+    /// Returns the directory to mount for a value of <c>wal-dir</c>. Returns null if the log is in the data directory, or if its parent is
+    /// a system directory such as /mnt or /var/lib.
+    /// </summary>
+    public static string? DirectoryOf(string log, string dataDirectory)
+        => log.TrimEnd('/') is ['/', ..] path && path[..path.LastIndexOf('/')] is var parent && parent.LastIndexOf('/') > 0
+            && parent != "/var/lib" && !SettingsRules.IsWithin(path, dataDirectory) && !SettingsRules.IsWithin(dataDirectory, parent)
+            ? parent : null;
+}

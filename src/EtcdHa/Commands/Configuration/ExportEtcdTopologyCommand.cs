@@ -1,0 +1,75 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Staging;
+using EtcdHa.Errors;
+using EtcdHa.Paths;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Saves a topology to a YAML file that you can edit and store in git.</summary>
+/// <remarks>
+/// <para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from
+/// the defaults, and no secrets. The same topology always produces the same file.</para>
+/// <para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can
+/// use the schema to validate the YAML file.</para>
+/// <para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology,
+/// use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</para>
+/// </remarks>
+/// <example>
+/// <summary>Write a topology file</summary>
+/// <code>$topology | Export-EtcdTopology ./etcd.yaml</code>
+/// <para>Writes the file. Add -Force to update an existing file that describes another topology.</para>
+/// </example>
+[Cmdlet(VerbsData.Export, "EtcdTopology", SupportsShouldProcess = true)]
+[OutputType(typeof(FileInfo))]
+public sealed class ExportEtcdTopologyCommand : PSCmdlet
+{
+    /// <summary>The topology to save.</summary>
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true), ValidateNotNull]
+    [TopologyTransformation]
+    public EtcdTopology Topology { get; set; } = null!;
+
+    /// <summary>The path of the file. Wildcards are not expanded.</summary>
+    [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
+    public string Path { get; set; } = "";
+
+    /// <summary>Skips writing the JSON schema, etcd-topology.schema.json, next to the topology file.</summary>
+    [Parameter]
+    public SwitchParameter NoSchema { get; set; }
+
+    /// <summary>Updates an existing topology file even if the file describes a different topology.</summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
+
+    /// <summary>Returns the topology file that was written.</summary>
+    [Parameter]
+    public SwitchParameter PassThru { get; set; }
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        this.RequireValid(Topology);
+        this.Require(Path, () =>
+        {
+            string file = FilePaths.New(this, Path);
+            if (!this.ConfirmChange(file, "Write the topology"))
+            {
+                return;
+            }
+
+            if (TopologySecrets.AreIn(Topology))
+            {
+                WriteWarning(
+                    $"{file}: SSH passwords and passphrases are not saved in a topology file. Pass them to later commands with "
+                    + "-Credential, -SudoPassword or -KeyPassphrase.");
+            }
+
+            TopologyStore.Export(Topology, file, withSchema: !NoSchema, Force);
+            WriteVerbose($"{file}: written");
+            if (PassThru)
+            {
+                FilePaths.Write(this, file);
+            }
+        });
+    }
+}

@@ -1,0 +1,143 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Errors;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Creates a member definition with a name, an address and SSH settings, for use in a topology.</summary>
+/// <remarks>
+/// <para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a
+/// topology, pipe the member definitions to New-EtcdTopology.</para>
+/// <para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell
+/// is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.</para>
+/// </remarks>
+/// <example>
+/// <summary>Define a member with an IPv4 address</summary>
+/// <code>New-EtcdMember infra0 10.0.0.6 -SshTarget ubuntu@10.0.0.6</code>
+/// <para>SSH connects to the host as the user ubuntu.</para>
+/// </example>
+/// <example>
+/// <summary>Define a member with an IPv6 address</summary>
+/// <code>New-EtcdMember infra0 fd00:10::6 -ServerCertSan infra0.example.com</code>
+/// <para>The member's server certificate will be valid for infra0.example.com as well as for the IPv6 address.</para>
+/// </example>
+/// <example>
+/// <summary>Expose metrics on the member's address</summary>
+/// <code>New-EtcdMember infra0 10.0.0.6 -ExtraArg 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</code>
+/// <para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL,
+/// http://127.0.0.1:2381.</para>
+/// </example>
+[Cmdlet(VerbsCommon.New, "EtcdMember")]
+[OutputType(typeof(EtcdMember))]
+public sealed class NewEtcdMemberCommand : PSCmdlet
+{
+    /// <summary>
+    /// A piped object, such as a row from Import-Csv. Its properties supply the values of parameters such as -Name and -Address.
+    /// </summary>
+    [Parameter(ValueFromPipeline = true, DontShow = true)]
+    public PSObject? InputObject { get; set; }
+
+    /// <summary>
+    /// The name of the etcd member, such as infra0. The name is also used as kubeadm's node name, so it must be a valid lowercase DNS name
+    /// (RFC 1123 subdomain).
+    /// </summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
+    public string Name { get; set; } = "";
+
+    /// <summary>
+    /// The IPv4 or IPv6 address that other members and clients use to reach the host. etcd listens only on IP addresses; for a DNS name,
+    /// use -DnsName. A loopback address is valid only if all members have one, for a demonstration without hosts.
+    /// </summary>
+    [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
+    [Alias("IPAddress", "HostAddress", "IP")]
+    [ValidateNotNullOrEmpty]
+    public string Address { get; set; } = "";
+
+    /// <summary>
+    /// The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers,
+    /// clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
+    public string? DnsName { get; set; }
+
+    /// <summary>
+    /// The SSH target of the host, as [user@]host[:port] or an object from New-EtcdSshTarget. The default is the member's address with the
+    /// SSH settings of the topology.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
+    [MadeBy(typeof(NewEtcdSshTargetCommand))]
+    public EtcdSshTarget? SshTarget { get; set; }
+
+    /// <summary>The client port. The default is the port in the topology, normally 2379.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
+    public int? ClientPort { get; set; }
+
+    /// <summary>The peer port. The default is the port in the topology, normally 2380.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
+    public int? PeerPort { get; set; }
+
+    /// <summary>The loopback port for metrics and probes. The default is the port in the topology, normally 2381.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
+    public int? MetricsPort { get; set; }
+
+    /// <summary>
+    /// Additional subject alternative names (SANs) for the server certificate: IP addresses, DNS names or wildcard names.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ServerCertSans"), CsvCell]
+    public string[]? ServerCertSan { get; set; }
+
+    /// <summary>Additional subject alternative names (SANs) for the peer certificate.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("PeerCertSans"), CsvCell]
+    public string[]? PeerCertSan { get; set; }
+
+    /// <summary>
+    /// Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' =
+    /// 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets
+    /// an argument with the same name, the member's value is used.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraArgs")]
+    [ArgumentCompleter(typeof(EtcdFlagCompleter)), CsvCell(OfPairs = true), EtcdArgumentTransformation]
+    public EtcdNameValue[]? ExtraArg { get; set; }
+
+    /// <summary>
+    /// Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a
+    /// fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP';
+    /// FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraEnvs"), CsvCell(OfPairs = true), EtcdVariableTransformation]
+    public EtcdEnvironmentVariable[]? ExtraEnv { get; set; }
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        this.Require(Name, RefuseUnreadColumns);
+        var member = new EtcdMember(Name, Address)
+        {
+            DnsName = DnsName,
+            SshTarget = SshTarget,
+            ClientPort = ClientPort,
+            PeerPort = PeerPort,
+            MetricsPort = MetricsPort,
+            ServerCertSans = ServerCertSan ?? [],
+            PeerCertSans = PeerCertSan ?? [],
+            ExtraArgs = ExtraArg ?? [],
+            ExtraEnvs = ExtraEnv ?? [],
+        };
+        this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(member)));
+    }
+
+    // PowerShell silently uses the default if a piped property, such as a CSV column, cannot be converted to its parameter's type.
+    private void RefuseUnreadColumns()
+    {
+        foreach (ParameterMetadata parameter in MyInvocation.MyCommand.Parameters.Values)
+        {
+            object? cell = parameter.Aliases.Prepend(parameter.Name)
+                .Select(name => InputObject?.Properties[name]?.Value).FirstOrDefault(value => value is not null);
+            string text = cell is null ? "" : LanguagePrimitives.ConvertTo<string>(cell).Trim();
+            if (text.Length > 0 && GetType().GetProperty(parameter.Name) is { } property && property.GetValue(this) is null)
+            {
+                throw new EtcdTopologyException(EtcdError.MemberColumnInvalid, Name, parameter.Name, text);
+            }
+        }
+    }
+}

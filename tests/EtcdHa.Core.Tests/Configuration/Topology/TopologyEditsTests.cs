@@ -1,0 +1,38 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Tests.Documents.Pki;
+
+namespace EtcdHa.Core.Tests.Configuration.Topology;
+
+public sealed class TopologyEditsTests
+{
+    private static readonly EtcdTopology Wanted = Make.Topology(members: [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7")]);
+
+    [Fact]
+    public void Added_SANs_go_once_into_the_server_and_peer_SANs_of_the_selected_members()
+    {
+        EtcdTopology more = Wanted.WithSans([Wanted.Members[1]], ["etcd.example.com", "10.9.0.7"]).WithSans([Wanted.Members[1]], ["10.9.0.7"]);
+
+        Assert.Equal(Wanted.Members[0], more.Members[0]);
+        Assert.Equal(["etcd.example.com", "10.9.0.7"], more.Members[1].ServerCertSans);
+        Assert.Equal(["etcd.example.com", "10.9.0.7"], more.Members[1].PeerCertSans);
+        Assert.Equal("SanInvalid", Assert.Throws<EtcdTopologyException>(() => Wanted.WithSans(Wanted.Members, ["a b"])).ErrorId);
+    }
+
+    [Theory]
+    [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.EcdsaP256, false)]
+    [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.EcdsaP256, true)]
+    [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.Rsa3072, true)]
+    [InlineData("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.Rsa3072, false)]
+    public void A_key_algorithm_without_a_matching_cipher_suite_is_refused(string suites, EtcdKeyAlgorithm algorithm, bool isAllowed)
+    {
+        EtcdTopology limited = Wanted with { ExtraArgs = [new("cipher-suites", suites)] };
+        if (isAllowed)
+        {
+            Assert.Equal(algorithm, limited.WithKeyAlgorithm(algorithm).KeyAlgorithm);
+        }
+        else
+        {
+            Assert.Equal("CipherSuitesIncompatible", Assert.Throws<EtcdTopologyException>(() => limited.WithKeyAlgorithm(algorithm)).ErrorId);
+        }
+    }
+}
