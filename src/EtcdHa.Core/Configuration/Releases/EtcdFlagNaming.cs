@@ -50,12 +50,22 @@ internal static class EtcdFlagNaming
         string other = argument.Name.StartsWith(EtcdFlagConflicts.OldPrefix, StringComparison.Ordinal)
             ? argument.Name[EtcdFlagConflicts.OldPrefix.Length..]
             : EtcdFlagConflicts.OldPrefix + argument.Name;
-        return Knows(argument.Name) && EtcdFlagConflicts.Find([argument, .. beside]) is null ? [argument]
-            : EtcdFlagConflicts.Features.TryGetValue(argument.Name, out string? feature) && Knows(EtcdFlags.FeatureGates)
-                ? [new(EtcdFlags.FeatureGates, $"{feature}={argument.Value}")]
-            : argument.Name == EtcdFlags.FeatureGates ? argument.Value.Split(',').Select(gate => OldName(gate, argument))
-            : Knows(other) ? [new(other, argument.Value)]
-            : [argument];
+        if (Knows(argument.Name) && EtcdFlagConflicts.Find([argument, .. beside]) is null)
+        {
+            return [argument];
+        }
+
+        if (EtcdFlagConflicts.Features.TryGetValue(argument.Name, out string? feature) && Knows(EtcdFlags.FeatureGates))
+        {
+            return [new(EtcdFlags.FeatureGates, $"{feature}={argument.Value}")];
+        }
+
+        if (argument.Name == EtcdFlags.FeatureGates)
+        {
+            return argument.Value.Split(',').Select(gate => OldName(gate, argument));
+        }
+
+        return Knows(other) ? [new(other, argument.Value)] : [argument];
     }
 
     private static EtcdNameValue OldName(string gate, EtcdNameValue argument)

@@ -88,9 +88,9 @@ internal static class EtcdFlags
     /// <summary>Returns the etcd versions that support a flag, or null if the flag is unknown.</summary>
     public static EtcdVersionSpan? Find(string flag) => Spans.GetValueOrDefault(flag);
 
-    private static IEnumerable<KeyValuePair<string, EtcdVersionSpan>> Rows(string since, string? goneIn, string flags)
+    private static IEnumerable<KeyValuePair<string, EtcdVersionSpan>> Rows(string since, string? removedIn, string flags)
     {
-        var span = EtcdVersionSpan.Of(since, goneIn);
+        var span = EtcdVersionSpan.Of(since, removedIn);
         return flags.Split((char[])[' ', '\n', '\r'], StringSplitOptions.RemoveEmptyEntries).Select(f => KeyValuePair.Create(f, span));
     }
 }

@@ -17,16 +17,36 @@ internal static partial class EtcdImage
     /// <summary>Splits an image reference into its parts. The tag and the digest are null if the reference has none.</summary>
     /// <returns>Null if the reference has no repository.</returns>
     public static (string Repository, string Name, string? Tag, string? Digest)? Parse(string image)
-        => Reference().Match(image) is not { Success: true, Groups: var parts } ? null : (
-            parts["repository"].Value, parts["name"].Value, parts["tag"].Success ? parts["tag"].Value : null,
-            parts["digest"].Success ? parts["digest"].Value : null);
+    {
+        Match match = Reference().Match(image);
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        GroupCollection parts = match.Groups;
+        string? tag = parts["tag"].Success ? parts["tag"].Value : null;
+        string? digest = parts["digest"].Success ? parts["digest"].Value : null;
+        return (parts["repository"].Value, parts["name"].Value, tag, digest);
+    }
 
     /// <summary>Returns a copy of the topology that uses a full image reference.</summary>
     /// <exception cref="EtcdTopologyException"><c>ImageReferenceInvalid</c>: the reference has no repository or no tag.</exception>
-    public static EtcdTopology With(EtcdTopology topology, string image) => Parse(image) is (var repository, var name, { } tag, var digest)
-        ? topology with
-        { ImageRepository = repository, ImageName = name == DefaultName ? null : name, ImageTag = tag, ImageDigest = digest }
-        : throw new EtcdTopologyException(EtcdError.ImageReferenceInvalid, image);
+    public static EtcdTopology With(EtcdTopology topology, string image)
+    {
+        if (Parse(image) is not (var repository, var name, { } tag, var digest))
+        {
+            throw new EtcdTopologyException(EtcdError.ImageReferenceInvalid, image);
+        }
+
+        return topology with
+        {
+            ImageRepository = repository,
+            ImageName = name == DefaultName ? null : name,
+            ImageTag = tag,
+            ImageDigest = digest,
+        };
+    }
 
     /// <summary>Checks whether two references name the same image. The container runtime ignores the tag if there is a digest.</summary>
     public static bool AreSame(string one, string other)

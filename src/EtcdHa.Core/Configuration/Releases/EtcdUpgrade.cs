@@ -47,7 +47,8 @@ internal static class EtcdUpgrade
             if (at < needed)
             {
                 Version? installed = KubernetesReleases.NewestEtcd(needed.Minor);
-                path.Add(at = installed > needed ? installed : needed);
+                at = installed > needed ? installed : needed;
+                path.Add(at);
             }
         }
 

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Configuration.Releases;
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
     /// <param name="since">Versions separated by spaces.</param>
-    public static EtcdVersionSpan Of(string since, string? goneIn) =>
-        new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
+    public static EtcdVersionSpan Of(string since, string? removedIn) =>
+        new([.. since.Split(' ').Select(Version.Parse)], removedIn is null ? null : Version.Parse(removedIn));
 
     public bool Includes(Version etcd)
     {

@@ -75,10 +75,21 @@ internal static class KubernetesReleases
     /// newest one, and topology validation warns about it.</param>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the Kubernetes version is not in <see cref="All"/>, so
     /// its etcd image is unknown.</exception>
-    public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
-        All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
-            ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
-            ?? throw new EtcdTopologyException(EtcdError.KubernetesVersionUnsupported, version, Known) { Subject = version.ToString() };
+    public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null)
+    {
+        if (All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor) is { } known)
+        {
+            return known;
+        }
+
+        bool isNewer = version.Major == 1 && version.Minor > All[^1].Minor;
+        if (isNewer && imageTag is not null)
+        {
+            return All[^1] with { Minor = version.Minor };
+        }
+
+        throw new EtcdTopologyException(EtcdError.KubernetesVersionUnsupported, version, Known) { Subject = version.ToString() };
+    }
 
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c> or <c>KubernetesVersionUnsupported</c>.</exception>
     public static KubernetesRelease Of(EtcdTopology topology)

@@ -37,18 +37,22 @@ internal static partial class ArgumentRules
 
     /// <summary>Checks whether a manifest without one of kubeadm's flags still starts the same member.</summary>
     public static bool CanOmit(string flag)
-        => FlagName().IsMatch(flag) && !IsLocation(flag) && (!IsOwned(flag) || flag.EndsWith("-cert-auth", StringComparison.Ordinal));
+    {
+        bool isRequired = IsOwned(flag) && !flag.EndsWith("-cert-auth", StringComparison.Ordinal);
+        return FlagName().IsMatch(flag) && !IsLocation(flag) && !isRequired;
+    }
 
     /// <summary>Validates the topology's arguments and variables. A member's own are validated together with the topology's.</summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
-        ILookup<bool, EtcdMember> members = topology.Members.ToLookup(
+        ILookup<bool, EtcdMember> byOwnSettings = topology.Members.ToLookup(
             m => m.ExtraArgs.Count + m.ExtraEnvs.Count + m.OmittedArgs.Count + m.Patches.Count > 0);
+        EtcdMember[] plain = [.. byOwnSettings[false]];
 
         // A path in the topology's arguments may be mounted by each member's own patches.
-        Check(members[false].Any() ? topology : topology with { Patches = topology.For(topology.Members[0]).Patches },
-            [.. members[false]], warnings);
-        foreach (EtcdMember member in members[true])
+        EtcdTopology shared = plain.Length > 0 ? topology : topology with { Patches = topology.For(topology.Members[0]).Patches };
+        Check(shared, plain, warnings);
+        foreach (EtcdMember member in byOwnSettings[true])
         {
             EtcdTopology view = topology.For(member);
             List<string> found = [];
@@ -69,7 +73,11 @@ internal static partial class ArgumentRules
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
-        member.ExtraArgs.Where(a => ManifestDefault(a.Name, defaults) is null).ToList().ForEach(CheckArgument);
+        foreach (EtcdNameValue argument in member.ExtraArgs.Where(a => ManifestDefault(a.Name, defaults) is null))
+        {
+            CheckArgument(argument);
+        }
+
         CheckVariables(member.ExtraEnvs);
     });
 
@@ -88,8 +96,16 @@ internal static partial class ArgumentRules
 
     private static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
-        topology.Patches.ToList().ForEach(patch => PatchFields.Parse(patch));
-        topology.OmittedArgs.ToList().ForEach(CheckOmitted);
+        foreach (EtcdPatch patch in topology.Patches)
+        {
+            PatchFields.Parse(patch);
+        }
+
+        foreach (string flag in topology.OmittedArgs)
+        {
+            CheckOmitted(flag);
+        }
+
         foreach (EtcdNameValue argument in topology.ExtraArgs.Where(a => !MatchesManifestDefault(a, topology)))
         {
             CheckArgument(argument);
@@ -143,10 +159,11 @@ internal static partial class ArgumentRules
         bool isPath = argument.Name.EndsWith("-file", StringComparison.Ordinal) || argument.Name.EndsWith("-dir", StringComparison.Ordinal);
         string certificates = topology.CertificatesDirectory + "/etcd";
         string[] mounted = [certificates, topology.DataDirectory, .. PatchFields.MountPaths(topology.Patches)];
-        bool isMounted = (mounted.Any(path => SettingsRules.IsWithin(argument.Value, path.TrimEnd('/')))
-                || (argument.Name == WalVolume.Flag && WalVolume.DirectoryOf(argument.Value, topology.DataDirectory) is not null))
-            && !argument.Value.Contains("/../", StringComparison.Ordinal);
-        if (isPath && argument.Value.Length > 0 && !isMounted && topology.ManagedBy != EtcdManager.Systemd)
+        bool isInVolume = mounted.Any(path => SettingsRules.IsWithin(argument.Value, path.TrimEnd('/')))
+            || (argument.Name == WalVolume.Flag && WalVolume.DirectoryOf(argument.Value, topology.DataDirectory) is not null);
+        bool isMounted = isInVolume && !argument.Value.Contains("/../", StringComparison.Ordinal);
+        bool needsMount = isPath && argument.Value.Length > 0 && topology.ManagedBy != EtcdManager.Systemd;
+        if (needsMount && !isMounted)
         {
             throw new EtcdTopologyException(
                 EtcdError.ExtraArgPathNotMounted, argument.Name, argument.Value, certificates, topology.DataDirectory);
@@ -200,14 +217,17 @@ internal static partial class ArgumentRules
             return;
         }
 
-        string? reason = variable.Value.Length > 0
-            ? $"the environment variable has both a pod field path and the literal value '{variable.Value}'"
-            : FieldPath().IsMatch(path) ? null
-            : $"'{path}' is not a pod field that the kubelet supports";
-        if (reason is not null)
+        if (variable.Value.Length > 0)
         {
-            throw new EtcdTopologyException(EtcdError.ExtraEnvFieldInvalid, variable.Name, reason);
+            throw Invalid($"the environment variable has both a pod field path and the literal value '{variable.Value}'");
         }
+
+        if (!FieldPath().IsMatch(path))
+        {
+            throw Invalid($"'{path}' is not a pod field that the kubelet supports");
+        }
+
+        EtcdTopologyException Invalid(string reason) => new(EtcdError.ExtraEnvFieldInvalid, variable.Name, reason);
     }
 
     /// <summary>Returns kubeadm's default flags that an extra argument may override.</summary>

@@ -43,14 +43,22 @@ internal static class ArgumentValues
            select $"The etcd argument {timer} is not the same on all members. Different values can disrupt leader elections.";
 
     // etcd exits if the value is not a number. A small value can make it unusable: with a quota of a few bytes, it rejects every write.
-    private static bool IsInvalidNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
-        && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-            || (number > 0 && number < least));
+    private static bool IsInvalidNumber(EtcdNameValue argument)
+    {
+        if (!Numbers.TryGetValue(argument.Name, out long least))
+        {
+            return false;
+        }
+
+        bool isNumber = long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
+        return !isNumber || (number > 0 && number < least);
+    }
 
     // etcd refuses to start if the election timeout is out of range. 100 ms and 1000 ms are its defaults.
     private static IEnumerable<string> Elections(EtcdTopology topology)
     {
-        (long heartbeat, long election) = (Milliseconds(topology, Heartbeat) ?? 100, Milliseconds(topology, Election) ?? 1000);
+        long heartbeat = Milliseconds(topology, Heartbeat) ?? 100;
+        long election = Milliseconds(topology, Election) ?? 1000;
         if (election > 50_000 || election / 5 < heartbeat)
         {
             yield return string.Create(

@@ -12,21 +12,20 @@ internal static class BackupScheduleFields
 
     public static EtcdBackupScheduleSettings? Read(YamlMapReader topology)
     {
+        if (topology.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule) is not { } map)
+        {
+            return null;
+        }
+
         var defaults = new EtcdBackupScheduleSettings();
-        return topology.Map("backupSchedule", "backupSchedule", TopologyFileFields.BackupSchedule) is not { } map ? null : new()
+        return new()
         {
             Interval = map.Duration("interval") ?? defaults.Interval,
             TimeOfDay = ReadTimeOfDay(map),
             KeepLast = map.Number("keepLast") ?? defaults.KeepLast,
             KeepDaily = map.Number("keepDaily") ?? 0,
             KeepWeekly = map.Number("keepWeekly") ?? 0,
-            Copy = map.Map("copy", "backupSchedule.copy", TopologyFileFields.BackupCopy) is not { } copy ? null : new()
-            {
-                Command = copy.RequiredText("command"),
-                CredentialsFile = copy.Text("credentialsFile"),
-                Timeout = copy.Duration("timeout") ?? new EtcdBackupCopySettings().Timeout,
-                EncryptionCertificate = copy.Text("encryptionCertificate"),
-            },
+            Copy = map.Map("copy", "backupSchedule.copy", TopologyFileFields.BackupCopy) is { } copy ? ReadCopy(copy) : null,
         };
     }
 
@@ -57,6 +56,14 @@ internal static class BackupScheduleFields
             yaml.Text(4, "encryptionCertificate", copy.EncryptionCertificate);
         }
     }
+
+    private static EtcdBackupCopySettings ReadCopy(YamlMapReader copy) => new()
+    {
+        Command = copy.RequiredText("command"),
+        CredentialsFile = copy.Text("credentialsFile"),
+        Timeout = copy.Duration("timeout") ?? new EtcdBackupCopySettings().Timeout,
+        EncryptionCertificate = copy.Text("encryptionCertificate"),
+    };
 
     private static TimeSpan? ReadTimeOfDay(YamlMapReader map)
     {

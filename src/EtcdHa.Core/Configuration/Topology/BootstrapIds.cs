@@ -30,11 +30,24 @@ internal static class BootstrapIds
 
         string bootstrapId = EtcdIds.Hex(EtcdIds.ClusterId(topology));
         string? own = running.Contains(bootstrapId) ? bootstrapId : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
-        return [.. answers.Select(a =>
-            a.ClusterId is null || a.ClusterId == own ? ""
-            : own is not null ? LeftoverDataMessage(topology, a, own)
-            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, bootstrapId, answers)
-            : SplitClusterMessage(a, bootstrapId, answers))];
+        return [.. answers.Select(WarningFor)];
+
+        string WarningFor(RunningIds answer)
+        {
+            if (answer.ClusterId is null || answer.ClusterId == own)
+            {
+                return "";
+            }
+
+            if (own is not null)
+            {
+                return LeftoverDataMessage(topology, answer, own);
+            }
+
+            return running.Length == 1
+                ? UnexpectedClusterMessage(topology, answer, bootstrapId, answers)
+                : SplitClusterMessage(answer, bootstrapId, answers);
+        }
     }
 
     /// <summary>
@@ -49,8 +62,19 @@ internal static class BootstrapIds
         }
 
         ulong[] ids = [.. topology.Members.Select(m => EtcdIds.MemberId(topology, m))];
-        return EtcdIds.ClusterId(ids) == clusterId || (ids.Length <= MaxBootstrapMembers && Enumerable.Range(1, (1 << ids.Length) - 1)
-            .Any(chosen => EtcdIds.ClusterId(ids.Where((_, i) => (chosen & (1 << i)) != 0)) == clusterId));
+        if (EtcdIds.ClusterId(ids) == clusterId)
+        {
+            return true;
+        }
+
+        if (ids.Length > MaxBootstrapMembers)
+        {
+            return false;
+        }
+
+        // Bit i of a subset selects member i.
+        IEnumerable<int> subsets = Enumerable.Range(1, (1 << ids.Length) - 1);
+        return subsets.Any(subset => EtcdIds.ClusterId(ids.Where((_, i) => (subset & (1 << i)) != 0)) == clusterId);
     }
 
     /// <summary>Adds the explanation as a warning to each health result.</summary>

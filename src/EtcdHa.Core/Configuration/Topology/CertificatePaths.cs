@@ -23,9 +23,15 @@ internal static class CertificatePaths
     /// <summary>Returns the path of a file on a member's host.</summary>
     /// <param name="file">kubeadm's name for the file, such as <c>etcd/server.crt</c>.</param>
     public static string PathOf(this EtcdMember member, EtcdTopology topology, string file)
-        => file == "etcd/ca.key" ? KeyBeside(member.PathOf(topology, Ca))
-            : (Flags.TryGetValue(file, out string? flag) ? member.ExtraValue(topology, flag) : null)
-                ?? $"{topology.CertificatesDirectory}/{file}";
+    {
+        if (file == "etcd/ca.key")
+        {
+            return KeyBeside(member.PathOf(topology, Ca));
+        }
+
+        string? given = Flags.TryGetValue(file, out string? flag) ? member.ExtraValue(topology, flag) : null;
+        return given ?? $"{topology.CertificatesDirectory}/{file}";
+    }
 
     /// <summary>
     /// Returns the path of a CA's key. cfssl and kubespray name it <c>ca-key.pem</c>, and kubeadm names it <c>ca.key</c>.
@@ -44,21 +50,37 @@ internal static class CertificatePaths
 
     /// <summary>Checks whether a file also holds one of the member's private keys, so that writing it alone would delete the key.</summary>
     public static bool SharesFileWithKey(this EtcdMember member, EtcdTopology topology, string file)
-        => Path.ChangeExtension(file, ".key") is var key && key != file && member.PathOf(topology, key) == member.PathOf(topology, file);
+    {
+        string key = Path.ChangeExtension(file, ".key");
+        return key != file && member.PathOf(topology, key) == member.PathOf(topology, file);
+    }
 
     /// <summary>Throws if new certificates and keys would overwrite each other, or if the peers trust another CA file.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateLayoutUnsupported</c>.</exception>
     public static void RequireIssuable(this EtcdMember member, EtcdTopology topology)
     {
-        bool hasOneKey = member.PathOf(topology, "etcd/server.key") == member.PathOf(topology, "etcd/peer.key");
-        (string One, string Other)? flags = member.SharesFileWithKey(topology, "etcd/server.crt") ? ("cert-file", "key-file")
-            : member.SharesFileWithKey(topology, "etcd/peer.crt") ? ("peer-cert-file", "peer-key-file")
-            : hasOneKey && !member.HasOneCertificate(topology) ? ("key-file", "peer-key-file")
-            : member.ExtraValue(topology, PeerCaFlag) is { } peerCa && peerCa != member.PathOf(topology, Ca) ? (Flags[Ca], PeerCaFlag)
-            : null;
-        if (flags is (var one, var other))
+        if (member.SharesFileWithKey(topology, "etcd/server.crt"))
         {
-            throw new EtcdCertificateException(EtcdError.CertificateLayoutUnsupported, member, one, other) { Subject = member };
+            throw Unsupported("cert-file", "key-file");
         }
+
+        if (member.SharesFileWithKey(topology, "etcd/peer.crt"))
+        {
+            throw Unsupported("peer-cert-file", "peer-key-file");
+        }
+
+        bool hasOneKey = member.PathOf(topology, "etcd/server.key") == member.PathOf(topology, "etcd/peer.key");
+        if (hasOneKey && !member.HasOneCertificate(topology))
+        {
+            throw Unsupported("key-file", "peer-key-file");
+        }
+
+        if (member.ExtraValue(topology, PeerCaFlag) is { } peerCa && peerCa != member.PathOf(topology, Ca))
+        {
+            throw Unsupported(Flags[Ca], PeerCaFlag);
+        }
+
+        EtcdCertificateException Unsupported(string flag, string otherFlag)
+            => new(EtcdError.CertificateLayoutUnsupported, member, flag, otherFlag) { Subject = member };
     }
 }

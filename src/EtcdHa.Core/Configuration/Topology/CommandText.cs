@@ -27,10 +27,15 @@ internal static partial class CommandText
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
     public static string Argument(string text)
     {
+        bool isWord = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-');
+        if (!isWord)
+        {
+            return Quote(text);
+        }
+
         // PowerShell would read a word such as 1e5 or 10kb as a number, and convert it back to a different text.
-        bool isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')
-            && (char.IsAsciiLetter(text[0]) || (char.IsAsciiDigit(text[0]) && text.Count(c => c == '.') > 1));
-        return isPlain ? text : Quote(text);
+        bool isDottedNumber = char.IsAsciiDigit(text[0]) && text.Count(c => c == '.') > 1;
+        return char.IsAsciiLetter(text[0]) || isDottedNumber ? text : Quote(text);
     }
 
     /// <summary>Returns a text as a PowerShell string literal that fits one line and has no control characters.</summary>

@@ -52,10 +52,12 @@ internal static class EtcdUrls
     public static string PeerUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.DnsName ?? member.Address, member.EffectivePeerPort(topology));
 
-    public static string ListenClientUrl(this EtcdMember member, EtcdTopology topology) =>
-        "https://" + HostAndPort(
-            member.ClientHost(topology) is var host && IpLiteral.TryParse(host, out _) ? host : member.Address,
-            member.EffectiveClientPort(topology));
+    public static string ListenClientUrl(this EtcdMember member, EtcdTopology topology)
+    {
+        string host = member.ClientHost(topology);
+        string address = IpLiteral.TryParse(host, out _) ? host : member.Address;
+        return "https://" + HostAndPort(address, member.EffectiveClientPort(topology));
+    }
 
     public static string ListenPeerUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.Address, member.EffectivePeerPort(topology));

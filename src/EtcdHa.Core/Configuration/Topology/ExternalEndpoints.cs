@@ -32,20 +32,31 @@ internal static class ExternalEndpoints
         }
 
         string host = url.IdnHost.Trim('[', ']');
-        EtcdMember[] there =
-        [
-            .. row.Topology.Members.Where(m => m.DnsName == host || m.Address == host || m.ClientHost(row.Topology) == host
-                || addresses[host].Contains(m.Address) || addresses[host].Contains(m.ClientHost(row.Topology))),
-        ];
-        EtcdMember? member = there.FirstOrDefault(m => m.EffectiveClientPort(row.Topology) == url.Port) ?? there.FirstOrDefault();
-        return row with
+        EtcdMember[] onHost = [.. row.Topology.Members.Where(IsOnHost)];
+        EtcdMember? member = onHost.FirstOrDefault(m => m.EffectiveClientPort(row.Topology) == url.Port) ?? onHost.FirstOrDefault();
+        return row with { EndpointMember = member, State = StateOf(url, member, row.Topology) };
+
+        bool IsOnHost(EtcdMember candidate)
         {
-            EndpointMember = member,
-            State = member is null ? EtcdExternalState.NotMember
-                : url.Scheme != Uri.UriSchemeHttps ? EtcdExternalState.NotHttps
-                : url.Port != member.EffectiveClientPort(row.Topology) ? EtcdExternalState.WrongPort
-                : EtcdExternalState.Ok,
-        };
+            string clientHost = candidate.ClientHost(row.Topology);
+            bool isNamed = candidate.DnsName == host || candidate.Address == host || clientHost == host;
+            return isNamed || addresses[host].Contains(candidate.Address) || addresses[host].Contains(clientHost);
+        }
+    }
+
+    private static EtcdExternalState StateOf(Uri url, EtcdMember? member, EtcdTopology topology)
+    {
+        if (member is null)
+        {
+            return EtcdExternalState.NotMember;
+        }
+
+        if (url.Scheme != Uri.UriSchemeHttps)
+        {
+            return EtcdExternalState.NotHttps;
+        }
+
+        return url.Port == member.EffectiveClientPort(topology) ? EtcdExternalState.Ok : EtcdExternalState.WrongPort;
     }
 
     private static Uri? UrlOf(string endpoint)

@@ -13,11 +13,7 @@ internal static class IpLiteral
     /// <summary>The text must not contain brackets, a port or an IPv6 zone.</summary>
     public static bool TryParse(string text, out IPAddress address)
     {
-        // Like Go 1.17 and later, reject leading zeros in an IPv4 address, because some programs read them as octal.
-        IPAddress? parsed = !text.Contains(':', StringComparison.Ordinal)
-            ? ParseSloppy(text) is { } four && four.ToString() == text ? four : null
-            : text.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') && IPAddress.TryParse(text, out IPAddress? six) ? six
-            : null;
+        IPAddress? parsed = text.Contains(':', StringComparison.Ordinal) ? ParseIPv6(text) : ParseIPv4(text);
         address = parsed ?? IPAddress.None;
         return parsed is not null;
     }
@@ -49,7 +45,12 @@ internal static class IpLiteral
     {
         if (text.Contains(':', StringComparison.Ordinal))
         {
-            return !TryParse(text, out IPAddress address) ? null : address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+            if (!TryParse(text, out IPAddress address))
+            {
+                return null;
+            }
+
+            return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
         }
 
         string[] parts = text.Split('.');
@@ -62,6 +63,12 @@ internal static class IpLiteral
 
     public static bool IsIPv6(string text) =>
         TryParse(text, out IPAddress address) && address.AddressFamily == AddressFamily.InterNetworkV6;
+
+    // Like Go 1.17 and later, reject leading zeros in an IPv4 address, because some programs read them as octal.
+    private static IPAddress? ParseIPv4(string text) => ParseSloppy(text) is { } address && address.ToString() == text ? address : null;
+
+    private static IPAddress? ParseIPv6(string text)
+        => text.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') && IPAddress.TryParse(text, out IPAddress? address) ? address : null;
 
     private static (int Start, int Length) LongestZeroRun(int[] groups)
     {

@@ -14,15 +14,23 @@ internal static partial class KubeletFields
     // Users must not set these fields, because EtcdHa checks the kubelet's health at the default address and port.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
-    public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()
+    public static EtcdKubeletOptions Read(YamlMapReader parent)
     {
-        DropInPath = map.Text("dropInPath"),
-        ConfigPath = map.Text("configPath"),
-        Generation = TopologyFileReader.Choice<EtcdKubeletGeneration>(map, "generation"),
-        CgroupDriver = map.Text("cgroupDriver"),
-        ContainerRuntimeEndpoint = map.Text("containerRuntimeEndpoint"),
-        Settings = map.Json("settings") is { Count: > 0 } settings ? settings.ToJsonString() : null,
-    };
+        if (parent.Map("kubelet", "kubelet", Names) is not { } map)
+        {
+            return new();
+        }
+
+        return new()
+        {
+            DropInPath = map.Text("dropInPath"),
+            ConfigPath = map.Text("configPath"),
+            Generation = TopologyFileReader.Choice<EtcdKubeletGeneration>(map, "generation"),
+            CgroupDriver = map.Text("cgroupDriver"),
+            ContainerRuntimeEndpoint = map.Text("containerRuntimeEndpoint"),
+            Settings = map.Json("settings") is { Count: > 0 } settings ? settings.ToJsonString() : null,
+        };
+    }
 
     public static void Write(YamlLines yaml, int column, EtcdKubeletOptions kubelet)
     {

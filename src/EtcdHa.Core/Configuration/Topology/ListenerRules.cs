@@ -43,22 +43,36 @@ internal static class ListenerRules
             return;
         }
 
-        MemberUrl? main = EtcdUrls.MainUrl(urls, member.DnsName ?? member.Address);
-        string? problem = flag != EtcdUrls.AdvertiseClientFlag
-                ? EtcdUrls.Parse(urls).Any(url => url.Scheme == "https" && url.Port == port && (!url.IsLocal || url.IsWildcard)) ? null
-                : $"Member {member} must listen on an https URL with port {port} that other hosts can reach."
-            : main?.Port != port ? $"Member {member} must advertise an https URL with its client port, {port}."
-            : topology.Members.Any(other => other.Name != member.Name && (HasOwn(other) || !HasOwn(member))
-                && other.ClientUrl(topology) == main.ToString())
-                ? $"Two members would advertise {main}. Set this flag separately for each member."
-            : null;
+        string? problem = flag == EtcdUrls.AdvertiseClientFlag
+            ? AdvertiseProblem(member, topology, urls, port)
+            : ListenProblem(member, urls, port);
         if (problem is not null)
         {
             throw new EtcdTopologyException(EtcdError.ExtraArgConflict, flag, problem);
         }
+    }
+
+    private static string? ListenProblem(EtcdMember member, string urls, int port)
+    {
+        bool isReachable = EtcdUrls.Parse(urls).Where(url => url.Scheme == "https" && url.Port == port)
+            .Any(url => !url.IsLocal || url.IsWildcard);
+        return isReachable ? null : $"Member {member} must listen on an https URL with port {port} that other hosts can reach.";
+    }
+
+    private static string? AdvertiseProblem(EtcdMember member, EtcdTopology topology, string urls, int port)
+    {
+        MemberUrl? main = EtcdUrls.MainUrl(urls, member.DnsName ?? member.Address);
+        if (main is null || main.Port != port)
+        {
+            return $"Member {member} must advertise an https URL with its client port, {port}.";
+        }
 
         // The topology may be one member's view, in which that member's arguments appear as the cluster's.
-        bool HasOwn(EtcdMember one) => one.ExtraArgs.Any(argument => argument.Name == flag);
+        bool isDuplicate = topology.Members.Where(other => other.Name != member.Name && (HasOwn(other) || !HasOwn(member)))
+            .Any(other => other.ClientUrl(topology) == main.ToString());
+        return isDuplicate ? $"Two members would advertise {main}. Set this flag separately for each member." : null;
+
+        static bool HasOwn(EtcdMember one) => one.ExtraArgs.Any(argument => argument.Name == EtcdUrls.AdvertiseClientFlag);
     }
 
     // If the member has its own listen-metrics-urls argument, the topology's MetricsPort does not count.

@@ -40,11 +40,24 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
 
     /// <summary>Returns null if etcd would reject the URL, for example because it has a path, or a DNS name other than localhost.</summary>
     public static MemberListener? Of(string flag, string url)
-        => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")
-            ? new(Uses[flag], flag, parsed.IsAddress ? parsed.Host : "127.0.0.1", parsed.Port)
-            : null;
+    {
+        if (MemberUrl.Parse(url) is not { } parsed || url.EndsWith('/'))
+        {
+            return null;
+        }
+
+        if (parsed.IsAddress)
+        {
+            return new(Uses[flag], flag, parsed.Host, parsed.Port);
+        }
+
+        return parsed.Host == "localhost" ? new(Uses[flag], flag, "127.0.0.1", parsed.Port) : null;
+    }
 
     /// <summary>In Go, a listener on 0.0.0.0 or :: occupies the port on all IPv4 and IPv6 addresses.</summary>
     public bool ConflictsWith(MemberListener other)
-        => Port == other.Port && (Host == other.Host || Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::");
+    {
+        bool isEitherWildcard = Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::";
+        return Port == other.Port && (Host == other.Host || isEitherWildcard);
+    }
 }

@@ -12,13 +12,12 @@ internal sealed record MemberLists<T>(IReadOnlyList<T> Shared, Dictionary<string
         Func<T, string> name)
     {
         EtcdMember[] members = [.. topology.Members.Where(m => desired.ContainsKey(m.Name))];
-        T[] shared =
-        [
-            .. desired.Values.First().Where(item => desired.Values.All(list => list.Contains(item))
-                && !members.All(m => ofMember(m).Any(own => name(own) == name(item)))),
-        ];
-        return new(shared, topology.Members.ToDictionary(
-            m => m.Name,
-            m => desired.TryGetValue(m.Name, out IReadOnlyList<T>? all) ? [.. all.Where(i => !shared.Contains(i))] : ofMember(m)));
+        bool IsDesiredByAll(T item) => desired.Values.All(list => list.Contains(item));
+        bool IsSetOnEveryMember(T item) => members.All(m => ofMember(m).Any(own => name(own) == name(item)));
+        T[] shared = [.. desired.Values.First().Where(item => IsDesiredByAll(item) && !IsSetOnEveryMember(item))];
+
+        IReadOnlyList<T> OwnItems(EtcdMember member)
+            => desired.TryGetValue(member.Name, out IReadOnlyList<T>? all) ? [.. all.Where(i => !shared.Contains(i))] : ofMember(member);
+        return new(shared, topology.Members.ToDictionary(m => m.Name, OwnItems));
     }
 }

@@ -31,9 +31,7 @@ internal static partial class PatchFields
         from path in paths.Order(StringComparer.Ordinal)
         let name = FileName().Match(Path.GetFileName(path))
         where name.Success
-        let type = name.Groups["type"] is not { Success: true } given ? EtcdPatchType.Strategic
-            : Types.TryGetValue(given.Value, out EtcdPatchType known) ? known
-            : throw new EtcdTopologyException(EtcdError.PatchInvalid, path, $"'{given.Value}' is not strategic, merge or json")
+        let type = TypeOf(path, name.Groups["type"])
         from content in YamlMapReader.Parsed(path, () => YamlTree.ParseAll(read(path))).Select(YamlJson.Read)
         where content is not null
         select Of(type, content);
@@ -58,9 +56,15 @@ internal static partial class PatchFields
         bool isList = patch.Type == EtcdPatchType.Json;
         try
         {
-            return JsonNode.Parse(patch.Content) is { } content && (isList ? content is JsonArray : content is JsonObject) ? content
-                : throw new EtcdTopologyException(
+            JsonNode? content = JsonNode.Parse(patch.Content);
+            bool hasExpectedType = isList ? content is JsonArray : content is JsonObject;
+            if (content is null || !hasExpectedType)
+            {
+                throw new EtcdTopologyException(
                     EtcdError.PatchInvalid, patch.Content, $"a {NameOf(patch.Type)} patch must be a {(isList ? "list" : "mapping")}");
+            }
+
+            return content;
         }
         catch (JsonException e)
         {
@@ -85,6 +89,18 @@ internal static partial class PatchFields
         JsonArray items => new JsonArray([.. items.Select(Sorted)]),
         _ => node?.DeepClone(),
     };
+
+    private static EtcdPatchType TypeOf(string path, Group suffix)
+    {
+        if (!suffix.Success)
+        {
+            return EtcdPatchType.Strategic;
+        }
+
+        return Types.TryGetValue(suffix.Value, out EtcdPatchType type)
+            ? type
+            : throw new EtcdTopologyException(EtcdError.PatchInvalid, path, $"'{suffix.Value}' is not strategic, merge or json");
+    }
 
     private static string NameOf(EtcdPatchType type) => type.ToString().ToLowerInvariant();
 

@@ -54,16 +54,22 @@ internal static partial class SettingsRules
         }
 
         bool looksLikeIPv4 = IPv4Lookalike().IsMatch(san ?? "");
-        return san is not null && !looksLikeIPv4 && (DnsNames.IsSubdomain(san) || DnsNames.IsWildcard(san))
-            ? san
-            : throw new EtcdTopologyException(EtcdError.SanInvalid, san);
+        if (san is null || looksLikeIPv4 || !IsDnsName(san))
+        {
+            throw new EtcdTopologyException(EtcdError.SanInvalid, san);
+        }
+
+        return san;
+
+        static bool IsDnsName(string name) => DnsNames.IsSubdomain(name) || DnsNames.IsWildcard(name);
     }
 
     private static void CheckVersions(EtcdTopology topology, KubernetesRelease release, List<string> warnings)
     {
         KubeadmApiVersions.Check(topology, release);
         var version = KubernetesVersion.Parse(topology.KubernetesVersion);
-        if (KubernetesReleases.All[^1] is var newest && release.Minor > newest.Minor)
+        KubernetesRelease newest = KubernetesReleases.All[^1];
+        if (release.Minor > newest.Minor)
         {
             warnings.Add(
                 $"Kubernetes {version} is newer than any version that EtcdHa knows. EtcdHa assumes that the etcd manifest, etcd flags "
@@ -153,9 +159,13 @@ internal static partial class SettingsRules
     // kubeadm divides the timeout by the startup probe's period (10 s) to get failureThreshold, which must be at least 1 and fit 32 bits.
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
-        string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so the startup probe would give etcd no time to start"
-            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long: the failureThreshold of etcd's startup probe would overflow"
-            : null;
+        string? reason = timeout switch
+        {
+            _ when timeout <= TimeSpan.Zero => "zero or negative, so the startup probe would give etcd no time to start",
+            _ when timeout / TimeSpan.FromSeconds(10) > int.MaxValue
+                => "too long: the failureThreshold of etcd's startup probe would overflow",
+            _ => null,
+        };
         if (reason is not null)
         {
             throw new EtcdTopologyException(EtcdError.HealthCheckTimeoutInvalid, GoDuration.Format(timeout), reason) { Subject = timeout };
@@ -164,10 +174,13 @@ internal static partial class SettingsRules
 
     private static void CheckValidity(string what, TimeSpan validity)
     {
-        string? reason = validity <= TimeSpan.Zero ? "zero or negative, so certificates would expire immediately"
-            : validity > GoDuration.Max ? "longer than the maximum duration that kubeadm supports"
-            : validity.Ticks % TimeSpan.TicksPerSecond != 0 ? "not a whole number of seconds"
-            : null;
+        string? reason = validity switch
+        {
+            _ when validity <= TimeSpan.Zero => "zero or negative, so certificates would expire immediately",
+            _ when validity > GoDuration.Max => "longer than the maximum duration that kubeadm supports",
+            _ when validity.Ticks % TimeSpan.TicksPerSecond != 0 => "not a whole number of seconds",
+            _ => null,
+        };
         if (reason is not null)
         {
             throw new EtcdTopologyException(EtcdError.ValidityInvalid, what, GoDuration.Format(validity), reason) { Subject = validity };
@@ -185,9 +198,12 @@ internal static partial class SettingsRules
 
         string trimmed = path.TrimEnd('/');
         bool hasOddSegment = trimmed.Split('/').Skip(1).Any(s => s is "" or "." or "..");
-        return trimmed.Length == 0 || hasOddSegment || trimmed.Any(char.IsControl)
-            ? throw new EtcdTopologyException(EtcdError.PathInvalid, what, path) { Subject = path }
-            : trimmed;
+        if (trimmed.Length == 0 || hasOddSegment || trimmed.Any(char.IsControl))
+        {
+            throw new EtcdTopologyException(EtcdError.PathInvalid, what, path) { Subject = path };
+        }
+
+        return trimmed;
     }
 
     public static bool IsWithin(string path, string directory) =>

@@ -53,10 +53,18 @@ internal static class TopologyFileReader
             BackupSchedule = BackupScheduleFields.Read(map),
             Members = [.. map.Maps("members", "member", TopologyFileFields.Member).Select(Member)],
         };
-        return map.Text("image") is not { } image ? topology
-            : (topology.ImageRepository ?? topology.ImageTag) is null ? EtcdImage.With(topology, image)
-            : throw map.Error(
+        if (map.Text("image") is not { } image)
+        {
+            return topology;
+        }
+
+        if (topology.ImageRepository is not null || topology.ImageTag is not null)
+        {
+            throw map.Error(
                 map.Find("image")!, EtcdError.TopologyFileValueInvalid, "image", image, "either image, or imageRepository and imageTag");
+        }
+
+        return EtcdImage.With(topology, image);
     }
 
     private static EtcdUnmanagedFiles Unmanaged(YamlMapReader map, YamlTree item) => map.TextOf(item, "an item of unmanaged") switch

@@ -55,7 +55,12 @@ internal static partial class TopologyRules
     /// <exception cref="EtcdTopologyException"><c>TopologyNameInvalid</c>.</exception>
     public static void RequireValidName(string? name)
     {
-        if (name is not null && (name.Trim() != name || name.Length == 0 || name.Any(char.IsControl)))
+        if (name is null)
+        {
+            return;
+        }
+
+        if (name.Trim() != name || name.Length == 0 || name.Any(char.IsControl))
         {
             throw new EtcdTopologyException(EtcdError.TopologyNameInvalid, name);
         }

@@ -11,7 +11,9 @@ internal static class TopologySecrets
     internal static EtcdSshTarget Without(EtcdSshTarget target)
         => target with { Password = null, SudoPassword = null, KeyPassphrase = null };
 
-    private static bool AreIn(EtcdSshTarget target) =>
-        target.Password is not null || target.SudoPassword is not null || target.KeyPassphrase is not null
-            || (target.JumpHost ?? []).Any(AreIn);
+    private static bool AreIn(EtcdSshTarget target)
+    {
+        bool hasSecret = target.Password is not null || target.SudoPassword is not null || target.KeyPassphrase is not null;
+        return hasSecret || (target.JumpHost ?? []).Any(AreIn);
+    }
 }

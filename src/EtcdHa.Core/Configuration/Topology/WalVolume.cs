@@ -17,7 +17,16 @@ internal static class WalVolume
     /// a system directory such as /mnt or /var/lib.
     /// </summary>
     public static string? DirectoryOf(string log, string dataDirectory)
-        => log.TrimEnd('/') is ['/', ..] path && path[..path.LastIndexOf('/')] is var parent && parent.LastIndexOf('/') > 0
-            && parent != "/var/lib" && !SettingsRules.IsWithin(path, dataDirectory) && !SettingsRules.IsWithin(dataDirectory, parent)
-            ? parent : null;
+    {
+        string path = log.TrimEnd('/');
+        if (!path.StartsWith('/'))
+        {
+            return null;
+        }
+
+        string parent = path[..path.LastIndexOf('/')];
+        bool isSystemDirectory = parent.LastIndexOf('/') <= 0 || parent == "/var/lib";
+        bool overlapsData = SettingsRules.IsWithin(path, dataDirectory) || SettingsRules.IsWithin(dataDirectory, parent);
+        return isSystemDirectory || overlapsData ? null : parent;
+    }
 }

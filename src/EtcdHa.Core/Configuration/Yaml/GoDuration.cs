@@ -52,7 +52,13 @@ internal static partial class GoDuration
         UInt128 sum = 0;
         foreach ((Capture number, Capture unit) in match.Groups["number"].Captures.Zip(match.Groups["unit"].Captures))
         {
-            if (Nanoseconds(number.Value, UnitNanoseconds(unit.Value)) is not UInt128 part || (sum += part) > MinMagnitude)
+            if (Nanoseconds(number.Value, UnitNanoseconds(unit.Value)) is not UInt128 part)
+            {
+                return false;
+            }
+
+            sum += part;
+            if (sum > MinMagnitude)
             {
                 return false;
             }

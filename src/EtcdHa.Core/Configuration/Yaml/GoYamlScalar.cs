@@ -96,7 +96,8 @@ internal sealed class GoYamlScalar
             if (IsSpace(i))
             {
                 bool isInner = !isQuoted || (i > 0 && i < _runes.Length - 1);
-                if (!afterSpace && _column > BestWidth && isInner && !IsSpace(i + 1))
+                bool canFold = !afterSpace && isInner && !IsSpace(i + 1);
+                if (canFold && _column > BestWidth)
                 {
                     PutIndent();
                 }
@@ -140,7 +141,8 @@ internal sealed class GoYamlScalar
             }
             else if (IsSpace(i))
             {
-                if (!afterSpace && _column > BestWidth && i > 0 && i < _runes.Length - 1)
+                bool isInner = i > 0 && i < _runes.Length - 1;
+                if (!afterSpace && isInner && _column > BestWidth)
                 {
                     PutIndent();
                     if (IsSpace(i + 1))
@@ -200,8 +202,12 @@ internal sealed class GoYamlScalar
 
     private string ChompingIndicator()
     {
-        bool endsInBreak = YamlScalarAnalysis.IsBreak(_runes[^1]);
-        bool endsInMore = _runes.Length == 1 || YamlScalarAnalysis.IsBreak(_runes[^2]);
-        return !endsInBreak ? "-" : endsInMore ? "+" : "";
+        if (!YamlScalarAnalysis.IsBreak(_runes[^1]))
+        {
+            return "-";
+        }
+
+        bool endsInEmptyLine = _runes.Length == 1 || YamlScalarAnalysis.IsBreak(_runes[^2]);
+        return endsInEmptyLine ? "+" : "";
     }
 }

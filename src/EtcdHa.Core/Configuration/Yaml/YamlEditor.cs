@@ -16,7 +16,11 @@ internal sealed partial class YamlEditor
     private readonly string _text;
     private readonly string _newline;
 
-    private YamlEditor(string text) => (_text, _newline) = (text, text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n");
+    private YamlEditor(string text)
+    {
+        _text = text;
+        _newline = text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+    }
 
     /// <param name="text">YAML whose root is a mapping.</param>
     /// <param name="before">The text's current content. It may be normalized, for example without default values.</param>
@@ -56,23 +60,33 @@ internal sealed partial class YamlEditor
         switch (node, after)
         {
             case (YamlScalar, YamlScalar value) when node.End > node.Start:
-                bool isQuoted = _text[node.Start] is '"' or '\'';
-                bool keepsSingleQuotes = _text[node.Start] == '\'' && !value.Value.EnumerateRunes().Any(YamlText.NeedsEscape);
-                _edits.Add((node.Start, EndOf(node), keepsSingleQuotes ? $"'{value.Value.Replace("'", "''", StringComparison.Ordinal)}'"
-                    : isQuoted ? YamlText.Quoted(value.Value) : Scalar(value, inFlow)));
+                _edits.Add((node.Start, EndOf(node), ScalarInStyleOf(node, value, inFlow)));
                 return true;
             case (YamlMap map, YamlMap desired):
                 return TryEditMap(map, before as YamlMap ?? map, desired);
             case (YamlMap map, YamlList list):
                 YamlMap? old = before is YamlList pairs ? AsMap(pairs) : map;
-                return old is not null && AsMap(list) is { } now
-                    && Keys(old).Intersect(Keys(now)).SequenceEqual(Keys(now).Intersect(Keys(old))) && TryEditMap(map, old, now);
+                if (old is null || AsMap(list) is not { } now)
+                {
+                    return false;
+                }
+
+                bool keepsOrder = Keys(old).Intersect(Keys(now)).SequenceEqual(Keys(now).Intersect(Keys(old)));
+                return keepsOrder && TryEditMap(map, old, now);
             case (YamlList list, YamlList desired):
                 return TryEditList(list, before is YamlList known && known.Items.Count == list.Items.Count ? known : list, desired);
             default:
                 return false;
         }
     }
+
+    private string ScalarInStyleOf(YamlTree node, YamlScalar value, bool inFlow) => _text[node.Start] switch
+    {
+        '\'' when !value.Value.EnumerateRunes().Any(YamlText.NeedsEscape)
+            => $"'{value.Value.Replace("'", "''", StringComparison.Ordinal)}'",
+        '\'' or '"' => YamlText.Quoted(value.Value),
+        _ => Scalar(value, inFlow),
+    };
 
     private bool TryEditMap(YamlMap map, YamlMap before, YamlMap after)
     {
@@ -179,8 +193,14 @@ internal sealed partial class YamlEditor
         Child neighbor = previous < 0 ? children.First(c => !c.IsRemoved) : children[previous];
         string separator = parent.IsFlow ? ", " : LineBreak(neighbor);
         string text = Render(parent, neighbor, key, value);
-        int position = previous < 0 ? neighbor.Start : parent.IsFlow ? neighbor.End : EndOfLine(neighbor.End);
-        _edits.Add((position, position, previous < 0 ? text + separator : separator + text));
+        if (previous < 0)
+        {
+            _edits.Add((neighbor.Start, neighbor.Start, text + separator));
+            return;
+        }
+
+        int position = parent.IsFlow ? neighbor.End : EndOfLine(neighbor.End);
+        _edits.Add((position, position, separator + text));
     }
 
     // Comments above a removed entry are kept, because they may also describe the entries that follow.
@@ -196,11 +216,15 @@ internal sealed partial class YamlEditor
     private (int Start, int End) FlowRange(Child[] children, int i)
     {
         bool isTail = children[i..].All(c => c.IsRemoved);
-        (int start, int end) = isTail ? (children[i - 1].End, children[i].End) : (children[i].Start, children[i + 1].Start);
-        (int gapStart, int gapEnd) = isTail ? (start, children[i].Start) : (children[i].End, end);
-        return _text[gapStart..gapEnd].Contains('#', StringComparison.Ordinal)
-            ? (children[i].Start, children[i].End + Comma().Match(_text, children[i].End).Length)
-            : (start, end);
+        int start = isTail ? children[i - 1].End : children[i].Start;
+        int end = isTail ? children[i].End : children[i + 1].Start;
+        string gap = isTail ? _text[start..children[i].Start] : _text[children[i].End..end];
+        if (gap.Contains('#', StringComparison.Ordinal))
+        {
+            return (children[i].Start, children[i].End + Comma().Match(_text, children[i].End).Length);
+        }
+
+        return (start, end);
     }
 
     private (int Start, int End) BlockRange(Child[] children, int i)
@@ -254,9 +278,18 @@ internal sealed partial class YamlEditor
             YamlList list => [.. list.Items.SelectMany(item => Block(null, item))],
             _ => [],
         };
-        return lines.Length == 0 ? [$"{head} {(value is YamlScalar scalar ? Scalar(scalar, inFlow: false) : Flow(null, value))}"]
-            : key is null ? [.. lines.Select((line, i) => (i == 0 ? "- " : "  ") + line)]
-            : [head, .. lines.Select(line => value is YamlMap ? "  " + line : line)];
+        if (lines.Length == 0)
+        {
+            string inline = value is YamlScalar scalar ? Scalar(scalar, inFlow: false) : Flow(null, value);
+            return [$"{head} {inline}"];
+        }
+
+        if (key is null)
+        {
+            return [.. lines.Select((line, i) => (i == 0 ? "- " : "  ") + line)];
+        }
+
+        return [head, .. lines.Select(line => value is YamlMap ? "  " + line : line)];
     }
 
     private static string Scalar(YamlScalar scalar, bool inFlow)

@@ -17,7 +17,11 @@ internal static class YamlJson
                 return new JsonArray([.. list.Items.Select(Read)]);
             case YamlMap map:
                 JsonObject fields = [];
-                map.Entries.ToList().ForEach(entry => fields[entry.Key.Value] = Read(entry.Value));
+                foreach ((YamlScalar key, YamlTree value) in map.Entries)
+                {
+                    fields[key.Value] = Read(value);
+                }
+
                 return fields;
             default:
                 var scalar = (YamlScalar)node;
@@ -57,9 +61,10 @@ internal static class YamlJson
             first = new string(' ', column);
             if (child is not (JsonObject { Count: > 0 } or JsonArray { Count: > 0 }))
             {
-                text.Append(head).Append(child?.GetValueKind() == JsonValueKind.String
+                string scalar = child?.GetValueKind() == JsonValueKind.String
                     ? GoYamlScalar.Format(child.GetValue<string>(), head.Length, column + 2)
-                    : child?.ToJsonString() ?? "null").Append('\n');
+                    : child?.ToJsonString() ?? "null";
+                text.Append(head).Append(scalar).Append('\n');
             }
             else if (key is null)
             {
@@ -68,7 +73,8 @@ internal static class YamlJson
             else
             {
                 int inner = child is JsonObject ? column + 2 : column;
-                WriteBlock(text.Append(head.TrimEnd()).Append('\n'), child, inner, new string(' ', inner));
+                text.Append(head.TrimEnd()).Append('\n');
+                WriteBlock(text, child, inner, new string(' ', inner));
             }
         }
     }

@@ -19,7 +19,10 @@ internal sealed class YamlMapReader
     /// that YAML 1.1 reads as a Boolean or a number, such as <c>yes</c> or <c>0x10</c>.</param>
     public YamlMapReader(string fileName, string what, YamlTree node, IReadOnlyList<string> known, bool goYaml = false)
     {
-        (_fileName, _what, _goYaml, Node) = (fileName, what, goYaml, node);
+        _fileName = fileName;
+        _what = what;
+        _goYaml = goYaml;
+        Node = node;
         if (node is not YamlMap map)
         {
             throw WrongType(node, what, "a mapping of fields");
@@ -97,10 +100,12 @@ internal sealed class YamlMapReader
     /// <summary>Reads a duration in Go's syntax. Returns null if the field is absent.</summary>
     public TimeSpan? Duration(string name)
     {
-        string? text = Text(name);
-        return text is null ? null
-            : GoDuration.TryParse(text, out TimeSpan value) ? value
-            : throw Invalid(name, text, "a duration such as 8760h, 1h30m or 30s");
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        return GoDuration.TryParse(text, out TimeSpan value) ? value : throw Invalid(name, text, "a duration such as 8760h, 1h30m or 30s");
     }
 
     public T? Choice<T>(string name, Func<string, T?> find, IEnumerable<string> names)

@@ -31,9 +31,11 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
         bool hasSpecial = runes.Any(r => !IsPrintable(r));
         bool hasEdge = IsSpaceOrBreak(runes[0]) || IsSpaceOrBreak(runes[^1]);
         bool opaque = spaceThenBreak || hasSpecial;
+        bool singleQuotedAllowed = !opaque && !breakThenSpace;
+        bool needsQuotes = hasEdge || runes.Any(IsBreak) || HasBlockIndicator(value);
         return new(
-            PlainAllowed: !opaque && !breakThenSpace && !hasEdge && !runes.Any(IsBreak) && !HasBlockIndicator(value),
-            SingleQuotedAllowed: !opaque && !breakThenSpace,
+            PlainAllowed: singleQuotedAllowed && !needsQuotes,
+            SingleQuotedAllowed: singleQuotedAllowed,
             BlockAllowed: !opaque && runes[^1].Value != ' ');
     }
 
@@ -123,7 +125,9 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
             // As in Go's time.Parse, year 0 is a leap year, and a time zone offset may have up to 24 hours and 60 minutes.
             bool isDate = Part("m") is >= 1 and <= 12 && Part("d") >= 1
                 && Part("d") <= DateTime.DaysInMonth(Part("y") == 0 ? 4 : Part("y"), Part("m"));
-            return isDate && Part("h") < 24 && Part("i") < 60 && Part("s") < 60 && Part("zh") <= 24 && Part("zi") <= 60;
+            bool isTime = Part("h") < 24 && Part("i") < 60 && Part("s") < 60;
+            bool isOffset = Part("zh") <= 24 && Part("zi") <= 60;
+            return isDate && isTime && isOffset;
         }
 
         [GeneratedRegex(

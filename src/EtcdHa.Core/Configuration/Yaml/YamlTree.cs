@@ -61,7 +61,8 @@ internal abstract record YamlTree(int Line, int Column)
         {
             // Report a line that is indented with a tab. The parser would point only to the start of the enclosing mapping.
             int tab = Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t'));
-            (long line, long column) = tab < 0 ? (e.Start.Line, e.Start.Column) : (tab + 1, 1);
+            long line = tab < 0 ? e.Start.Line : tab + 1;
+            long column = tab < 0 ? e.Start.Column : 1;
             throw new YamlTreeException(e.Message, (int)line, (int)column, e);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
@@ -94,7 +95,8 @@ internal abstract record YamlTree(int Line, int Column)
     private static YamlTree ReadPlainNode(IParser parser, int depth, Dictionary<AnchorName, YamlTree>? anchors)
     {
         ParsingEvent start = parser.Current!;
-        (int line, int column) = ((int)start.Start.Line, (int)start.Start.Column);
+        int line = (int)start.Start.Line;
+        int column = (int)start.Start.Column;
         if (anchors is null && start is NodeEvent { Anchor.IsEmpty: false } or AnchorAlias)
         {
             throw Refused(start, "an anchor or alias");
