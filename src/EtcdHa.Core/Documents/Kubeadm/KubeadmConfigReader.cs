@@ -18,7 +18,11 @@ internal sealed class KubeadmConfigReader
     private readonly List<string> _warnings = [];
     private readonly List<string> _unused = [];
 
-    private KubeadmConfigReader(string source, string apiVersion) => (_source, _fields) = (source, new KubeadmFields(apiVersion));
+    private KubeadmConfigReader(string source, string apiVersion)
+    {
+        _source = source;
+        _fields = new KubeadmFields(apiVersion);
+    }
 
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the file is malformed (with line and column). <c>KubeadmConfig…</c>:
     /// it has settings that a topology cannot express.</exception>

@@ -87,8 +87,8 @@ internal sealed class KubeadmMember
     /// Checks whether an argument has a URL with this member's address or DNS name. Such an argument cannot be cluster-wide.
     /// </summary>
     public bool IsNamedIn(EtcdNameValue argument)
-        => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host
-            && (host == Address || host == Url.Host || host == ClientUrl.Host));
+        => argument.Value.Split(',').Select(url => MemberUrl.Parse(url.Trim())?.Host).OfType<string>()
+            .Any(host => host == Address || host == Url.Host || host == ClientUrl.Host);
 
     /// <summary>
     /// Rejects a name, peer URL or initial-cluster-state that differs from what the topology generates. A harmless difference is only a
@@ -99,7 +99,8 @@ internal sealed class KubeadmMember
         IReadOnlyList<EtcdNameValue> desired = MemberArguments.Of(topology, topology.Members.First(m => m.Name == Name));
         foreach (string name in new[] { InitialClusterState.Flag, "name", "initial-advertise-peer-urls" })
         {
-            (string found, string expected) = (Argument(name) ?? KubeadmDefault(name), desired.First(a => a.Name == name).Value);
+            string found = ArgumentOrDefault(name);
+            string expected = desired.First(a => a.Name == name).Value;
             if (name == InitialClusterState.Flag && found == InitialClusterState.Existing)
             {
                 warnings.Add(
@@ -113,15 +114,26 @@ internal sealed class KubeadmMember
         }
     }
 
-    private MemberUrl ClientUrl => (Argument(EtcdUrls.AdvertiseClientFlag) ?? KubeadmDefault(EtcdUrls.AdvertiseClientFlag)) is var urls
-        && EtcdUrls.MainUrl(urls, Url.Host) is { } url ? url
-        : throw Unrepresentable(EtcdUrls.AdvertiseClientFlag, urls, "an https URL that clients can reach");
+    private MemberUrl ClientUrl
+    {
+        get
+        {
+            string urls = ArgumentOrDefault(EtcdUrls.AdvertiseClientFlag);
+            return EtcdUrls.MainUrl(urls, Url.Host)
+                ?? throw Unrepresentable(EtcdUrls.AdvertiseClientFlag, urls, "an https URL that clients can reach");
+        }
+    }
 
     private static bool IsOnly(string values, string expected)
         => values.Split(',', StringSplitOptions.TrimEntries).All(value => MemberUrl.Canonical(value) == expected);
 
     private EtcdNameValue[] UnlessGenerated(string flag, MemberUrl generated)
-        => (Argument(flag) ?? KubeadmDefault(flag)) is var urls && IsOnly(urls, generated.ToString()) ? [] : [new(flag, urls)];
+    {
+        string urls = ArgumentOrDefault(flag);
+        return IsOnly(urls, generated.ToString()) ? [] : [new(flag, urls)];
+    }
+
+    private string ArgumentOrDefault(string name) => Argument(name) ?? KubeadmDefault(name);
 
     private string KubeadmDefault(string name) => name switch
     {
@@ -134,10 +146,20 @@ internal sealed class KubeadmMember
 
     private string Loopback => IpLiteral.IsIPv6(Address) ? "::1" : "127.0.0.1";
 
-    private int? MetricsPort() => Argument(EtcdFlags.ListenMetricsUrls) is not string urls ? EtcdManifestShape.KubeadmMetricsPort
-        : _file.Config.ExtraArgs.Count(a => a.Name == EtcdFlags.ListenMetricsUrls) > 1 ? null
-        : MemberUrl.Parse(urls) is { Scheme: "http" } url && url.Host == Loopback ? url.Port
-        : null;
+    private int? MetricsPort()
+    {
+        if (Argument(EtcdFlags.ListenMetricsUrls) is not string urls)
+        {
+            return EtcdManifestShape.KubeadmMetricsPort;
+        }
+
+        if (_file.Config.ExtraArgs.Count(a => a.Name == EtcdFlags.ListenMetricsUrls) > 1)
+        {
+            return null;
+        }
+
+        return MemberUrl.Parse(urls) is { Scheme: "http" } url && url.Host == Loopback ? url.Port : null;
+    }
 
     private string[] OtherSans(IReadOnlyList<string> sans) =>
         [.. sans.Where(s => IpLiteral.Canonical(s) != Address && s != Url.Host).Distinct(StringComparer.Ordinal)];
@@ -149,18 +171,27 @@ internal sealed class KubeadmMember
 
     private (string Name, MemberUrl Url)[] ReadCluster(string cluster)
     {
-        (string Name, MemberUrl Url)[] members =
-        [
-            // etcd skips an empty entry, but takes a blank after a comma as part of the next name (types.NewURLsMap).
-            .. cluster.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(entry => entry.Split('=', 2)).Select(pair =>
-                pair[0] != pair[0].Trim() ? throw Unrepresentable("initial-cluster", cluster, $"the list without the blank at '{pair[0]}'")
-                : pair.Length == 2 && MemberUrl.Parse(pair[1]) is { Scheme: "https" } url
-                    && (url.IsAddress || DnsNames.IsSubdomain(url.Host))
-                    ? (pair[0], url)
-                    : throw Unrepresentable("initial-cluster", string.Join('=', pair), "name=https://address-or-name:port")),
-        ];
+        // etcd skips an empty entry, but takes a blank after a comma as part of the next name (types.NewURLsMap).
+        List<(string Name, MemberUrl Url)> members = [];
+        foreach (string entry in cluster.Split(',', StringSplitOptions.RemoveEmptyEntries))
+        {
+            string[] pair = entry.Split('=', 2);
+            if (pair[0] != pair[0].Trim())
+            {
+                throw Unrepresentable("initial-cluster", cluster, $"the list without the blank at '{pair[0]}'");
+            }
+
+            MemberUrl? url = pair.Length == 2 ? MemberUrl.Parse(pair[1]) : null;
+            if (url is not { Scheme: "https" } || !(url.IsAddress || DnsNames.IsSubdomain(url.Host)))
+            {
+                throw Unrepresentable("initial-cluster", entry, "name=https://address-or-name:port");
+            }
+
+            members.Add((pair[0], url));
+        }
+
         string? repeated = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
-        return repeated is null ? members : throw Unrepresentable("initial-cluster", $"two URLs for {repeated}", "one URL per member");
+        return repeated is null ? [.. members] : throw Unrepresentable("initial-cluster", $"two URLs for {repeated}", "one URL per member");
     }
 
     private string? Argument(string name) => _file.Config.ExtraArgs.LastOrDefault(a => a.Name == name)?.Value;

@@ -27,7 +27,8 @@ internal sealed record KubeletOptions(
     /// <summary>The member's settings override the topology's, which override the defaults.</summary>
     public static KubeletOptions Of(EtcdTopology topology, EtcdMember member)
     {
-        (EtcdKubeletOptions own, EtcdKubeletOptions shared) = (member.Kubelet, topology.Kubelet);
+        EtcdKubeletOptions own = member.Kubelet;
+        EtcdKubeletOptions shared = topology.Kubelet;
         return new()
         {
             ConfigPath = own.ConfigPath ?? shared.ConfigPath ?? DefaultConfigPath,

@@ -37,11 +37,13 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
         return match.Success ? new KubeletRelease(Number(1), Number(2)) : null;
     }
 
-    public EtcdKubeletGeneration Generation =>
-        this < WithoutAllowPrivileged ? EtcdKubeletGeneration.Flags113
-        : this < GuideWithEndpoint ? EtcdKubeletGeneration.Flags115
-        : this < WithoutContainerRuntime ? EtcdKubeletGeneration.Flags123
-        : EtcdKubeletGeneration.ConfigFile;
+    public EtcdKubeletGeneration Generation => this switch
+    {
+        _ when this < WithoutAllowPrivileged => EtcdKubeletGeneration.Flags113,
+        _ when this < GuideWithEndpoint => EtcdKubeletGeneration.Flags115,
+        _ when this < WithoutContainerRuntime => EtcdKubeletGeneration.Flags123,
+        _ => EtcdKubeletGeneration.ConfigFile,
+    };
 
     public int CompareTo(KubeletRelease other) => (Major, Minor).CompareTo((other.Major, other.Minor));
 

@@ -35,14 +35,14 @@ internal static class KubeletSettingsResolver
             throw new EtcdHostException(id, host, runtime.Endpoint) { Subject = host };
         }
 
-        string pageDriver = generation == EtcdKubeletGeneration.Flags113 ? "cgroupfs" : KubeletSettings.GuideCgroupDriver;
+        string guideDriver = generation == EtcdKubeletGeneration.Flags113 ? "cgroupfs" : KubeletSettings.GuideCgroupDriver;
         string driver = options.CgroupDriver is { } given
             ? ValidateCgroupDriver(host, given, release, runtime, warnings)
-            : runtime?.CgroupDriver ?? pageDriver;
+            : runtime?.CgroupDriver ?? guideDriver;
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
             warnings.Add($"the cgroup driver of {runtime} could not be determined. Look up the driver in {runtime.DriverSetting}. "
-                + $"If the driver is not {pageDriver}, set kubelet.cgroupDriver in the topology.");
+                + $"If the driver is not {guideDriver}, set kubelet.cgroupDriver in the topology.");
         }
 
         return new KubeletSettings(generation, release, driver, EndpointOf(options, generation, runtime))
@@ -89,8 +89,8 @@ internal static class KubeletSettingsResolver
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
-        bool isDockerOne = hasDockershim && !found.Any(r => r.Runtime == EtcdContainerRuntime.CriDockerd);
-        ObservedRuntime[] candidates = [.. found.Where(r => r.ServesCri && (r.Runtime != EtcdContainerRuntime.Docker || isDockerOne))];
+        bool allowsDocker = hasDockershim && !found.Any(r => r.Runtime == EtcdContainerRuntime.CriDockerd);
+        ObservedRuntime[] candidates = [.. found.Where(r => r.ServesCri && (r.Runtime != EtcdContainerRuntime.Docker || allowsDocker))];
         return hasDockershim && found.Any(r => r.Runtime == EtcdContainerRuntime.Docker)
             ? [.. candidates.Where(r => r.Runtime != EtcdContainerRuntime.Containerd)]
             : candidates;
@@ -142,11 +142,18 @@ internal static class KubeletSettingsResolver
 
     private static string? EndpointOf(KubeletOptions options, EtcdKubeletGeneration generation, ObservedRuntime? runtime)
     {
-        bool namesEndpoint = generation is EtcdKubeletGeneration.Flags123 or EtcdKubeletGeneration.ConfigFile;
-        return options.ContainerRuntimeEndpoint
-            ?? (runtime is null ? namesEndpoint ? KubeletSettings.GuideEndpoint : null
-            : runtime.Runtime == EtcdContainerRuntime.Docker ? null
-            : runtime.Endpoint);
+        if (options.ContainerRuntimeEndpoint is { } given)
+        {
+            return given;
+        }
+
+        if (runtime is null)
+        {
+            bool namesEndpoint = generation is EtcdKubeletGeneration.Flags123 or EtcdKubeletGeneration.ConfigFile;
+            return namesEndpoint ? KubeletSettings.GuideEndpoint : null;
+        }
+
+        return runtime.Runtime == EtcdContainerRuntime.Docker ? null : runtime.Endpoint;
     }
 
     // The kubelet cannot start pods if its cgroup driver differs from the runtime's.

@@ -51,10 +51,9 @@ internal static partial class RuntimeFacts
         // containerd 2.x ignores systemd_cgroup. In 1.x, it works only with the runtime type io.containerd.runtime.v1.linux, the default
         // before 1.3. With another type, it prevents the CRI plugin from loading.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
-        bool isFirstType = config.RuntimeType is { } type
-            ? type == "io.containerd.runtime.v1.linux"
-            : version is null ? config.Version == 1 : version < WithNewRuntimes;
-        bool isRefused = hasFlag && !isFirstType;
+        bool defaultsToV1Runtime = version is null ? config.Version == 1 : version < WithNewRuntimes;
+        bool usesV1Runtime = config.RuntimeType is { } type ? type == "io.containerd.runtime.v1.linux" : defaultsToV1Runtime;
+        bool isRefused = hasFlag && !usesV1Runtime;
 
         // Before containerd 1.5, "containerd config dump" omits the runtime options, so fall back to the configuration file.
         bool isSystemd = hasFlag || (config.SystemdCgroup ?? written?.SystemdCgroup) is true;

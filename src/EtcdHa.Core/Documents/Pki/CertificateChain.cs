@@ -32,12 +32,25 @@ internal static class CertificateChain
                 return (trusted[index], null);
             }
 
-            (CertificateDocument? Ca, string? Problem)[] results =
-            [
-                .. intermediates.Where(ca => ++checks <= MaxSignatureChecks && current.WhyNotSignedBy(ca) is null).Select(
-                    ca => (WhyNotIssuer(ca, current, depth) ?? WhyUnusable(ca, now)) is { } problem ? (null, problem)
-                        : From(ca, [.. intermediates.Where(other => other != ca)], depth + 1)),
-            ];
+            List<(CertificateDocument? Ca, string? Problem)> results = [];
+            foreach (CertificateDocument issuer in intermediates)
+            {
+                checks++;
+                if (checks > MaxSignatureChecks || current.WhyNotSignedBy(issuer) is not null)
+                {
+                    continue;
+                }
+
+                if ((WhyNotIssuer(issuer, current, depth) ?? WhyUnusable(issuer, now)) is { } problem)
+                {
+                    results.Add((null, problem));
+                }
+                else
+                {
+                    results.Add(From(issuer, [.. intermediates.Where(other => other != issuer)], depth + 1));
+                }
+            }
+
             return results.OrderBy(result => result.Ca is null)
                 .FirstOrDefault((null, reasons.FirstOrDefault() ?? "the CA file contains no certificate in PEM format"));
         }
@@ -48,8 +61,12 @@ internal static class CertificateChain
     }
 
     private static string? WhyUnusable(CertificateDocument ca, DateTimeOffset now)
-        => CertificateChecks.IssuerProblems(ca.Extensions).OfType<CertificateFinding>().FirstOrDefault() is { } problem
-            ? $"the issuer '{ca.Subject}' may not sign certificates: {problem.Text}"
-            : CertificateChecks.ValidityProblem(ca, now) is { } time ? $"the issuing CA '{ca.Subject}' is not valid: {time}"
-            : null;
+    {
+        if (CertificateChecks.IssuerProblems(ca.Extensions).OfType<CertificateFinding>().FirstOrDefault() is { } problem)
+        {
+            return $"the issuer '{ca.Subject}' may not sign certificates: {problem.Text}";
+        }
+
+        return CertificateChecks.ValidityProblem(ca, now) is { } time ? $"the issuing CA '{ca.Subject}' is not valid: {time}" : null;
+    }
 }

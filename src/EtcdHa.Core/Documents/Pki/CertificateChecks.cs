@@ -87,15 +87,12 @@ internal static class CertificateChecks
     {
         // Go checks the extended key usage of every certificate in a chain, so the CA must allow serverAuth and clientAuth too.
         IReadOnlyList<string> uses = extensions.ExtendedKeyUsages;
-        bool allowsUse = uses.Count == 0 || uses.Contains(Oids.AnyExtendedKeyUsage)
-            || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
+        bool allowsAnyUse = uses.Count == 0 || uses.Contains(Oids.AnyExtendedKeyUsage);
+        bool allowsUse = allowsAnyUse || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
         return
         [
             // Go: CheckSignatureFrom.
-            !extensions.IsCa ? new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority")
-                : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
-                    ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
-                : null,
+            SigningProblem(extensions),
             // Go: checkChainForKeyUsage.
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
             // Go: processExtensions and isValid.
@@ -122,10 +119,7 @@ internal static class CertificateChecks
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
             // EtcdHa's own rule. etcd never reads the CA's key.
-            key is null ? null
-                : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
-                : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : new(EtcdError.CertificateKeyMismatch, "the private key does not match the certificate"),
+            key is null ? null : CaKeyProblem(certificate, key),
             // Go: isValid.
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
@@ -178,16 +172,62 @@ internal static class CertificateChecks
             : now < certificate.NotBefore ? $"not valid before {Time(certificate.NotBefore)}"
             : null;
 
+    private static CertificateFinding? SigningProblem(ExtensionValues extensions)
+    {
+        if (!extensions.IsCa)
+        {
+            return new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority");
+        }
+
+        bool forbidsSigning = extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false;
+        return forbidsSigning ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates") : null;
+    }
+
+    private static CertificateFinding? CaKeyProblem(CertificateDocument certificate, CertificateKey key)
+    {
+        if (key.Problem is { } unreadable)
+        {
+            return new(EtcdError.CertificateKeyUnreadable, unreadable);
+        }
+
+        if (certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo))
+        {
+            return null;
+        }
+
+        return new(EtcdError.CertificateKeyMismatch, "the private key does not match the certificate");
+    }
+
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
-        => key is null ? "the key is missing"
-            : key.Problem ?? (key == CertificateKey.NotInspected || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : "the private key does not match the certificate");
+    {
+        if (key is null)
+        {
+            return "the key is missing";
+        }
+
+        if (key.Problem is not null)
+        {
+            return key.Problem;
+        }
+
+        if (key == CertificateKey.NotInspected || certificate.BelongsTo(key.PublicKeyInfo))
+        {
+            return null;
+        }
+
+        return "the private key does not match the certificate";
+    }
 
     private static string? WrongAlgorithm(CertificateDocument certificate, EtcdKeyAlgorithm? expected)
-        => expected is { } desired
-            ? certificate.KeyAlgorithm == desired ? null
-                : $"key algorithm is {certificate.KeyAlgorithmName}, but the topology specifies {desired.KubeadmName()}"
-            : certificate.HasUnsupportedKey || certificate.IsWeak
-                ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
-            : null;
+    {
+        if (expected is { } desired)
+        {
+            return certificate.KeyAlgorithm == desired
+                ? null
+                : $"key algorithm is {certificate.KeyAlgorithmName}, but the topology specifies {desired.KubeadmName()}";
+        }
+
+        bool isUnsupported = certificate.HasUnsupportedKey || certificate.IsWeak;
+        return isUnsupported ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported" : null;
+    }
 }

@@ -40,8 +40,15 @@ internal sealed class CertificateDocument
         UnknownCurve = KeyAlgorithms.CurveUnknownToGo(certificate.PublicKey);
         using AsymmetricAlgorithm? key = UnknownCurve is null ? PublicKeyOf(certificate) : null;
         _publicKeyInfo = key?.ExportSubjectPublicKeyInfo();
-        (KeyAlgorithm, KeyAlgorithmName) = key is not null ? KeyAlgorithms.Of(key)
-            : (null, UnknownCurve is null ? AlgorithmNames.Of(certificate.GetKeyAlgorithm()) : $"ECDSA on {UnknownCurve}");
+        if (key is not null)
+        {
+            (KeyAlgorithm, KeyAlgorithmName) = KeyAlgorithms.Of(key);
+        }
+        else
+        {
+            KeyAlgorithmName = UnknownCurve is null ? AlgorithmNames.Of(certificate.GetKeyAlgorithm()) : $"ECDSA on {UnknownCurve}";
+        }
+
         IsWeak = key is RSA { KeySize: < 2048 };
         Extensions = ExtensionValues.Of(certificate.Extensions);
     }
@@ -85,9 +92,14 @@ internal sealed class CertificateDocument
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
         IReadOnlyList<CertificateDocument?> all = ReadAll(pem);
-        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem)
-            : all[0] is null ? "the certificate is damaged" : null;
-        return all.Count == 0 ? null : all[0];
+        if (all.Count == 0)
+        {
+            problem = "no certificate in PEM format" + FoundBlockSuffix(pem);
+            return null;
+        }
+
+        problem = all[0] is null ? "the certificate is damaged" : null;
+        return all[0];
     }
 
     // Names the first PEM block for an error message, as in " (found PRIVATE KEY)". Empty if there is none.
@@ -139,13 +151,17 @@ internal sealed class CertificateDocument
         }
 
         using AsymmetricAlgorithm? key = ca.PublicKey();
-        return key is null ? $"the CA's key algorithm {ca.KeyAlgorithmName} is neither RSA nor ECDSA"
-            : SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
-            {
-                true => null,
-                false => $"signed by a different CA that has the same name as the expected CA, '{ca.Subject}'",
-                null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
-            };
+        if (key is null)
+        {
+            return $"the CA's key algorithm {ca.KeyAlgorithmName} is neither RSA nor ECDSA";
+        }
+
+        return SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
+        {
+            true => null,
+            false => $"signed by a different CA that has the same name as the expected CA, '{ca.Subject}'",
+            null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
+        };
     }
 
     public EtcdCertificate Describe(string name, string path, string? keyPath, EtcdChange status) => new()

@@ -53,18 +53,31 @@ internal static class KubeadmCertificates
     {
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         string[] automatic = [member.Name, "localhost", "127.0.0.1", "::1"];
-        IReadOnlyList<string> server = CertificateSans.Server(topology, member), peer = CertificateSans.Peer(topology, member);
+        IReadOnlyList<string> server = CertificateSans.Server(topology, member);
+        IReadOnlyList<string> peer = CertificateSans.Peer(topology, member);
         string[] hostnames = member.ExtraValue(topology, "peer-cert-allowed-hostname")?.Split(',') ?? [];
-        peer = hostnames is [{ Length: > 0 } required, ..] && !peer.Intersect(hostnames).Any() ? [.. peer, required] : peer;
-        (server, peer) = member.HasOneCertificate(topology) ? ([.. server.Union(peer)], [.. server.Union(peer)]) : (server, peer);
+        if (hostnames is [{ Length: > 0 } required, ..] && !peer.Intersect(hostnames).Any())
+        {
+            peer = [.. peer, required];
+        }
+
+        if (member.HasOneCertificate(topology))
+        {
+            server = [.. server.Union(peer)];
+            peer = server;
+        }
+
         string[] allowed = member.ExtraValue(topology, "peer-cert-allowed-cn")?.Split(',') ?? [];
 
         // Clients in a network of their own never connect to the address that the peers use.
-        string[] unused = member.ExtraValue(topology, EtcdUrls.AdvertiseClientFlag) is null ? [] :
-        [
-            .. new[] { member.Address, member.DnsName ?? "" }
-                .Except([member.ClientHost(topology), MemberUrl.Parse(member.ListenClientUrl(topology))!.Host, .. member.ServerCertSans]),
-        ];
+        string[] unused = [];
+        if (member.ExtraValue(topology, EtcdUrls.AdvertiseClientFlag) is not null)
+        {
+            string[] used =
+                [member.ClientHost(topology), MemberUrl.Parse(member.ListenClientUrl(topology))!.Host, .. member.ServerCertSans];
+            unused = [.. new[] { member.Address, member.DnsName ?? "" }.Except(used)];
+        }
+
         CertificateProfile ofPeer = Serving(PeerName, member, peer, rules) with
         {
             OptionalNames = [.. automatic.Except(peer)],

@@ -38,7 +38,11 @@ internal sealed class NameConstraints
                     _ => null,
                 };
                 HasOtherKinds |= kind is not (1 or 2 or 6 or 7);
-                (list == 0 ? _permitted : _excluded).AddRange(subtree is null ? [] : [subtree]);
+                if (subtree is not null)
+                {
+                    List<Subtree> target = list == 0 ? _permitted : _excluded;
+                    target.Add(subtree);
+                }
             }
         }
     }

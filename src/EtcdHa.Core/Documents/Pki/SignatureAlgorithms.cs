@@ -94,7 +94,9 @@ internal static class SignatureAlgorithms
     // as the hash, and the trailer field must have its default value.
     private static string PssOf(AsnReader parameters)
     {
-        (string? hash, string? mask, int salt) = (null, null, 20);
+        string? hash = null;
+        string? mask = null;
+        int salt = 20;
         while (parameters.HasData)
         {
             int field = parameters.PeekTag().TagValue;

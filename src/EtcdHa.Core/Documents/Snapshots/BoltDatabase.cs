@@ -177,7 +177,8 @@ internal sealed class BoltDatabase
             return;
         }
 
-        if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > MaxBranchLength || depth == MaxTreeDepth)
+        bool isBranch = page.Kind == BoltPage.Kinds.Branch && page.Count != 0 && page.Bytes.Length <= MaxBranchLength;
+        if (!isBranch || depth == MaxTreeDepth)
         {
             throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
@@ -187,7 +188,8 @@ internal sealed class BoltDatabase
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
-        for (bool hasMore = branch.Next(); hasMore;)
+        bool hasMore = branch.Next();
+        while (hasMore)
         {
             ulong child = branch.Child;
             ReadOnlySpan<byte> first = branch.Key;
@@ -259,7 +261,10 @@ internal sealed class BoltDatabase
             pages[page] = true;
         }
 
-        _usedCount += pages == _used ? count : 0;
+        if (pages == _used)
+        {
+            _usedCount += count;
+        }
     }
 
     /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>

@@ -45,12 +45,17 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
 
         ReadOnlySpan<byte> meta = bytes[HeaderLength..];
         uint pageSize = BinaryPrimitives.ReadUInt32LittleEndian(meta[8..]);
-        bool isValid = BinaryPrimitives.ReadUInt32LittleEndian(meta) == Magic
-            && BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]) == Version
-            && BinaryPrimitives.ReadUInt64LittleEndian(meta[SummedLength..]) == Fnv1a.Hash(meta[..SummedLength])
-            && uint.IsPow2(pageSize) && pageSize is >= SmallestPage and <= LargestPage;
+        bool hasHeader = BinaryPrimitives.ReadUInt32LittleEndian(meta) == Magic
+            && BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]) == Version;
+        bool checksumMatches = BinaryPrimitives.ReadUInt64LittleEndian(meta[SummedLength..]) == Fnv1a.Hash(meta[..SummedLength]);
+        bool hasValidPageSize = uint.IsPow2(pageSize) && pageSize is >= SmallestPage and <= LargestPage;
+        if (!hasHeader || !checksumMatches || !hasValidPageSize)
+        {
+            return null;
+        }
+
         ulong freelist = BinaryPrimitives.ReadUInt64LittleEndian(meta[32..]);
-        return !isValid ? null : new BoltMeta(
+        return new BoltMeta(
             (int)pageSize,
             BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]),
             freelist == ulong.MaxValue ? null : freelist,

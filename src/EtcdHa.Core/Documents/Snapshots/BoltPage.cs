@@ -67,9 +67,10 @@ internal ref struct BoltPage
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];
-        (uint first, uint second, uint third, uint fourth) = (
-            BinaryPrimitives.ReadUInt32LittleEndian(element), BinaryPrimitives.ReadUInt32LittleEndian(element[4..]),
-            BinaryPrimitives.ReadUInt32LittleEndian(element[8..]), BinaryPrimitives.ReadUInt32LittleEndian(element[12..]));
+        uint first = BinaryPrimitives.ReadUInt32LittleEndian(element);
+        uint second = BinaryPrimitives.ReadUInt32LittleEndian(element[4..]);
+        uint third = BinaryPrimitives.ReadUInt32LittleEndian(element[8..]);
+        uint fourth = BinaryPrimitives.ReadUInt32LittleEndian(element[12..]);
         ReadOnlySpan<byte> previous = Key;
         if (Kind == Kinds.Branch)
         {
@@ -86,11 +87,15 @@ internal ref struct BoltPage
         bool isOrdered = (_next == 0 ? Key.SequenceCompareTo(_from) >= 0 : Key.SequenceCompareTo(previous) > 0)
             && (_to.IsEmpty || Key.SequenceCompareTo(_to) < 0);
         _next++;
-        return isOrdered ? true : throw new SnapshotDamageException(
-            EtcdSnapshotFault.KeysUnordered, $"the keys in database page {Id} are not in sorted order")
+        if (!isOrdered)
         {
-            Page = (long)Id,
-        };
+            throw new SnapshotDamageException(EtcdSnapshotFault.KeysUnordered, $"the keys in database page {Id} are not in sorted order")
+            {
+                Page = (long)Id,
+            };
+        }
+
+        return true;
     }
 
     // The range must not overlap the previous one. Otherwise, a corrupt page could make the reader process the same bytes repeatedly.

@@ -13,10 +13,16 @@ internal sealed record EncryptionKey(string Provider, string Name)
     /// Reads the prefix of an encrypted value, such as <c>k8s:enc:aescbc:v1:key1:</c> (k8s.io/apiserver, encryptionconfig/config.go).
     /// </summary>
     /// <returns>Null if the value is not encrypted.</returns>
-    public static EncryptionKey? Of(ReadOnlySpan<byte> value) => value.StartsWith("k8s:enc:"u8)
-        && Encoding.UTF8.GetString(value[..Math.Min(value.Length, MaxPrefixLength)]).Split(':', 6) is [_, _, var provider, _, var name, _]
-            ? new(provider, name)
-            : null;
+    public static EncryptionKey? Of(ReadOnlySpan<byte> value)
+    {
+        if (!value.StartsWith("k8s:enc:"u8))
+        {
+            return null;
+        }
+
+        string prefix = Encoding.UTF8.GetString(value[..Math.Min(value.Length, MaxPrefixLength)]);
+        return prefix.Split(':', 6) is [_, _, var provider, _, var name, _] ? new(provider, name) : null;
+    }
 
     public override string ToString() => $"{Name} ({Provider})";
 }

@@ -11,6 +11,8 @@ internal readonly ref struct EtcdEntry
     private const int RevisionLength = 17;
     private const int WireVarint = 0;
     private const int WireBytes = 2;
+    private const ulong KeyField = 1;
+    private const ulong ValueField = 5;
 
     /// <exception cref="SnapshotDamageException">The entry's revision or content is malformed.</exception>
     public EtcdEntry(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record)
@@ -29,8 +31,16 @@ internal readonly ref struct EtcdEntry
                     throw Malformed();
                 }
 
-                Key = tag >> 3 == 1 ? record[..(int)number] : Key;
-                Value = tag >> 3 == 5 ? record[..(int)number] : Value;
+                ulong field = tag >> 3;
+                if (field == KeyField)
+                {
+                    Key = record[..(int)number];
+                }
+                else if (field == ValueField)
+                {
+                    Value = record[..(int)number];
+                }
+
                 record = record[(int)number..];
             }
         }
@@ -49,10 +59,16 @@ internal readonly ref struct EtcdEntry
     /// <summary>A stored revision is the main revision, an underscore and the sub-revision. A final <c>t</c> marks a deletion.</summary>
     /// <exception cref="SnapshotDamageException">The bytes are not a valid revision.</exception>
     public static (long Main, bool IsDeletion) ReadRevision(ReadOnlySpan<byte> bytes)
-        => bytes.Length is RevisionLength or RevisionLength + 1 && bytes[8] == '_'
-            && BinaryPrimitives.ReadInt64BigEndian(bytes) is >= 0 and var main
-            ? (main, bytes.Length > RevisionLength && bytes[RevisionLength] == 't')
-            : throw Malformed();
+    {
+        if (bytes.Length is not (RevisionLength or RevisionLength + 1) || bytes[8] != '_')
+        {
+            throw Malformed();
+        }
+
+        long main = BinaryPrimitives.ReadInt64BigEndian(bytes);
+        bool isDeletion = bytes.Length > RevisionLength && bytes[RevisionLength] == 't';
+        return main >= 0 ? (main, isDeletion) : throw Malformed();
+    }
 
     private static ulong Varint(ref ReadOnlySpan<byte> bytes)
     {

@@ -28,7 +28,9 @@ internal sealed class KeyHistory
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public KeyHistory(Stream snapshot, long revision, long entries, CancellationToken cancellationToken)
     {
-        (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
+        _snapshot = snapshot;
+        _revision = revision;
+        _cancellationToken = cancellationToken;
         _outdated = new BitArray(checked((int)entries));
 
         // Keep at least a quarter of the slots free. If the keys do not fit the largest table, read the snapshot once per group of keys.
@@ -63,8 +65,9 @@ internal sealed class KeyHistory
         {
             // Like HashKV, skip compacted versions that are still in the file, unless every key has been deleted.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
-            bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
-                || (revision == compactRevision && isDeletion);
+            bool hasKeys = Keys > 0 || _hasEmptyKey;
+            bool isCompactedVersion = revision <= compactRevision && _outdated[number] && hasKeys;
+            bool isCompacted = isCompactedVersion || (revision == compactRevision && isDeletion);
             if (revision <= _revision && !isCompacted)
             {
                 hash.Append(key);
@@ -110,13 +113,20 @@ internal sealed class KeyHistory
             if (hashes[slot] == hash && newest[slot] >= 0)
             {
                 _outdated[newest[slot]] = true;
-                Keys -= entry.Key.IsEmpty ? 0 : 1;
+                if (!entry.Key.IsEmpty)
+                {
+                    Keys--;
+                }
             }
 
             hashes[slot] = hash;
             newest[slot] = entry.IsDeletion ? -1 : number;
             _outdated[number] = entry.IsDeletion;
-            Keys += entry.IsDeletion || entry.Key.IsEmpty ? 0 : 1;
+            if (!entry.IsDeletion && !entry.Key.IsEmpty)
+            {
+                Keys++;
+            }
+
             _hasEmptyKey |= entry.Key.IsEmpty;
             if (entry.Key.SequenceEqual(UidKey))
             {
@@ -139,7 +149,8 @@ internal sealed class KeyHistory
                 throw new SnapshotDamageException(EtcdSnapshotFault.ChecksumMismatch, "the file changed while it was being read");
             }
 
-            visit(number++, key, value);
+            visit(number, key, value);
+            number++;
         });
     }
 }

@@ -91,7 +91,12 @@ internal static class SnapshotArchive
             }
 
             byte[] head = Head(content ?? file);
-            target.Write(IsPacked(head) ? throw new NotSupportedException("compressed more than once") : head);
+            if (IsPacked(head))
+            {
+                throw new NotSupportedException("compressed more than once");
+            }
+
+            target.Write(head);
             Copy(content ?? file, target, cancellationToken);
             return 1;
         }
@@ -155,20 +160,32 @@ internal static class SnapshotArchive
 
     private static int CopyDatabase(IEnumerable<Stream> entries, Stream target, CancellationToken cancellationToken)
     {
-        (int found, bool hasPacked) = (0, false);
+        int found = 0;
+        bool hasPacked = false;
         foreach (Stream entry in entries)
         {
             cancellationToken.ThrowIfCancellationRequested();
             byte[] head = Head(entry);
             hasPacked |= IsPacked(head);
-            if (IsDatabase(head) && ++found == 1)
+            if (!IsDatabase(head))
+            {
+                continue;
+            }
+
+            found++;
+            if (found == 1)
             {
                 target.Write(head);
                 Copy(entry, target, cancellationToken);
             }
         }
 
-        return found == 0 && hasPacked ? throw new NotSupportedException("an archive that contains another archive") : found;
+        if (found == 0 && hasPacked)
+        {
+            throw new NotSupportedException("an archive that contains another archive");
+        }
+
+        return found;
     }
 
     private static void Copy(Stream from, Stream to, CancellationToken cancellationToken)

@@ -23,13 +23,21 @@ internal static class SnapshotChecksum
         byte[] checksum = new byte[hasChecksum ? SHA256.HashSizeInBytes : 0];
         snapshot.ReadAtLeast(checksum, checksum.Length, throwOnEndOfStream: false);
         hash.AppendData(checksum);
-        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.ChecksumMissing, "the file has no SHA-256 checksum at its end")
-            : found.AsSpan().SequenceEqual(checksum) ? null
-            : WasOpenedForWriting(snapshot, length, checksum, cancellationToken) ? new(
-                EtcdSnapshotFault.ChecksumOutdated,
-                "the checksum is outdated, because a tool such as etcdutl hashkv opened the snapshot for writing; "
-                + "only the bbolt transaction ID changed, not the etcd data")
-            : new(EtcdSnapshotFault.ChecksumMismatch, "the SHA-256 checksum does not match the file's content");
+        EtcdSnapshotFinding? finding = null;
+        if (!hasChecksum)
+        {
+            finding = new(EtcdSnapshotFault.ChecksumMissing, "the file has no SHA-256 checksum at its end");
+        }
+        else if (!found.AsSpan().SequenceEqual(checksum))
+        {
+            finding = WasOpenedForWriting(snapshot, length, checksum, cancellationToken)
+                ? new(
+                    EtcdSnapshotFault.ChecksumOutdated,
+                    "the checksum is outdated, because a tool such as etcdutl hashkv opened the snapshot for writing; "
+                    + "only the bbolt transaction ID changed, not the etcd data")
+                : new(EtcdSnapshotFault.ChecksumMismatch, "the SHA-256 checksum does not match the file's content");
+        }
+
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
@@ -65,7 +73,10 @@ internal static class SnapshotChecksum
         }
         finally
         {
-            Array.ForEach(hashes, hash => hash.Dispose());
+            foreach (IncrementalHash hash in hashes)
+            {
+                hash.Dispose();
+            }
         }
     }
 
@@ -78,7 +89,10 @@ internal static class SnapshotChecksum
         {
             cancellationToken.ThrowIfCancellationRequested();
             count = file.Read(buffer, 0, (int)Math.Min(end - start, buffer.Length));
-            Array.ForEach(hashes, hash => hash.AppendData(buffer, 0, count));
+            foreach (IncrementalHash hash in hashes)
+            {
+                hash.AppendData(buffer, 0, count);
+            }
         }
     }
 }

@@ -85,9 +85,15 @@ internal sealed class SnapshotContent
     }
 
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
-        => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
-            ? buckets
-            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database");
+    {
+        IReadOnlyList<BoltDatabase.Bucket> buckets = database.Buckets();
+        if (!buckets.Any(b => b.Name == "key") || !buckets.Any(b => b.Name == "meta"))
+        {
+            throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database");
+        }
+
+        return buckets;
+    }
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 

@@ -17,7 +17,11 @@ internal sealed class ApiServerManifest
     private readonly string _text;
     private readonly IReadOnlyList<Flag> _flags;
 
-    private ApiServerManifest(string text, IReadOnlyList<Flag> flags) => (_text, _flags) = (text, flags);
+    private ApiServerManifest(string text, IReadOnlyList<Flag> flags)
+    {
+        _text = text;
+        _flags = flags;
+    }
 
     /// <summary>The etcd endpoints from all occurrences of <c>--etcd-servers</c>.</summary>
     public IReadOnlyList<string> Servers => ServersOf(_flags.Select(f => (f.Name, f.Value)));
@@ -66,10 +70,23 @@ internal sealed class ApiServerManifest
             + string.Join(',', servers);
         string written = word.IsPlain ? value : source[0] + value + source[0];
         string[] added = [.. files.Where(f => this[f.Name] is null).Select(f => $"{before}--{f.Name}={f.Value}")];
-        HashSet<int> gone = [.. named.Skip(1).SelectMany(f => f.Words).Select(w => w.Line - 1)];
-        string text = string.Join('\n', lines.SelectMany((line, i) =>
-            i == word.Line - 1 ? [before + written + after, .. added] : gone.Contains(i) ? [] : new[] { line }));
-        return Read(text) is { } made && made.Servers.SequenceEqual(servers) ? text : null;
+        HashSet<int> removed = [.. named.Skip(1).SelectMany(f => f.Words).Select(w => w.Line - 1)];
+        List<string> result = [];
+        for (int i = 0; i < lines.Length; i++)
+        {
+            if (i == word.Line - 1)
+            {
+                result.Add(before + written + after);
+                result.AddRange(added);
+            }
+            else if (!removed.Contains(i))
+            {
+                result.Add(lines[i]);
+            }
+        }
+
+        string text = string.Join('\n', result);
+        return Read(text) is { } edited && edited.Servers.SequenceEqual(servers) ? text : null;
     }
 
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
@@ -92,12 +109,21 @@ internal sealed class ApiServerManifest
         for (int i = 0; i < words.Length; i++)
         {
             string[] parts = words[i].Value.Split('=', 2);
-            if (parts[0].StartsWith("--", StringComparison.Ordinal))
+            if (!parts[0].StartsWith("--", StringComparison.Ordinal))
             {
-                bool isNext = parts.Length == 1 && i + 1 < words.Length && !words[i + 1].Value.StartsWith('-');
-                yield return isNext
-                    ? new(Normal(parts[0].TrimStart('-')), words[i + 1].Value, [words[i], words[++i]])
-                    : new(Normal(parts[0].TrimStart('-')), parts.ElementAtOrDefault(1) ?? "true", [words[i]]);
+                continue;
+            }
+
+            string name = Normal(parts[0].TrimStart('-'));
+            bool valueFollows = parts.Length == 1 && i + 1 < words.Length && !words[i + 1].Value.StartsWith('-');
+            if (valueFollows)
+            {
+                yield return new(name, words[i + 1].Value, [words[i], words[i + 1]]);
+                i++;
+            }
+            else
+            {
+                yield return new(name, parts.ElementAtOrDefault(1) ?? "true", [words[i]]);
             }
         }
     }

@@ -27,6 +27,12 @@ internal static class BootstrapFlags
     public static bool AreEquivalent(string desired, string found) => AreEquivalent(desired, found, Includes);
 
     private static bool AreEquivalent(string desired, string found, Func<string, bool> isIgnored)
-        => InitialClusterState.AreEquivalent(desired, found)
-        || (EtcdPod.Parse(desired) is { } one && EtcdPod.Parse(found) is { } other && one.IsEquivalentTo(other, isIgnored));
+    {
+        if (InitialClusterState.AreEquivalent(desired, found))
+        {
+            return true;
+        }
+
+        return EtcdPod.Parse(desired) is { } one && EtcdPod.Parse(found) is { } other && one.IsEquivalentTo(other, isIgnored);
+    }
 }

@@ -78,9 +78,19 @@ internal sealed class EtcdCommandLine
             }
 
             string[] parts = words[i].TrimStart('-').Split('=', 2);
-            yield return parts.Length == 2 ? (parts[0], parts[1])
-                : i + 1 < words.Length && !words[i + 1].StartsWith('-') ? (parts[0], words[++i])
-                : (parts[0], "true");
+            if (parts.Length == 2)
+            {
+                yield return (parts[0], parts[1]);
+            }
+            else if (i + 1 < words.Length && !words[i + 1].StartsWith('-'))
+            {
+                i++;
+                yield return (parts[0], words[i]);
+            }
+            else
+            {
+                yield return (parts[0], "true");
+            }
         }
     }
 

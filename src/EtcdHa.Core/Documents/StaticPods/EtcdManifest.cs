@@ -43,7 +43,12 @@ internal static class EtcdManifest
         JsonObject pod = EtcdPod.JsonOf(manifest);
         JsonObject container = EtcdPod.ContainerOf(pod);
         container["image"] = hasOwnImage ? EtcdImage.For(own) : $"{container["image"]}";
-        Omitted(own).ToList().ForEach(flag => new PodFlags(container)[flag] = null);
+        var flags = new PodFlags(container);
+        foreach (string flag in Omitted(own))
+        {
+            flags[flag] = null;
+        }
+
         if (log is not null)
         {
             var directory = new JsonObject { ["path"] = log, ["type"] = "DirectoryOrCreate" };
@@ -53,9 +58,12 @@ internal static class EtcdManifest
 
         string unpatched = YamlJson.Write(pod);
         string patched = YamlJson.Write(own.Patches.Aggregate(pod, Apply));
-        return WhyUnsafe(EtcdPod.Parse(unpatched)!, EtcdPod.Parse(patched)) is { } reason
-            ? throw new EtcdTopologyException(EtcdError.PatchInvalid, $"the manifest of {member}", reason) { Subject = member }
-            : patched;
+        if (WhyUnsafe(EtcdPod.Parse(unpatched)!, EtcdPod.Parse(patched)) is { } reason)
+        {
+            throw new EtcdTopologyException(EtcdError.PatchInvalid, $"the manifest of {member}", reason) { Subject = member };
+        }
+
+        return patched;
     }
 
     // etcd 3.6 renamed two of kubeadm's default flags. Omitting one name omits the other too, so that an upgrade does not add the flag.
@@ -91,12 +99,21 @@ internal static class EtcdManifest
 
     // All other code takes a member's identity, image and paths from the topology's fields, so a patch must not change them.
     private static string? WhyUnsafe(EtcdPod before, EtcdPod? after)
-        => after is not { StartsEtcdDirectly: true } ? "the first container no longer runs etcd"
-            : after.Image != before.Image ? "the patches change the image"
-            : before.Settings.Keys.Union(after.Settings.Keys).Where(IsReserved).FirstOrDefault(flag =>
-                before.Settings.GetValueOrDefault(flag) != after.Settings.GetValueOrDefault(flag)) is { } changed
-                ? $"the patches change --{changed}, or the volume that it refers to"
-            : null;
+    {
+        if (after is not { StartsEtcdDirectly: true })
+        {
+            return "the first container no longer runs etcd";
+        }
+
+        if (after.Image != before.Image)
+        {
+            return "the patches change the image";
+        }
+
+        string? changed = before.Settings.Keys.Union(after.Settings.Keys).Where(IsReserved)
+            .FirstOrDefault(flag => before.Settings.GetValueOrDefault(flag) != after.Settings.GetValueOrDefault(flag));
+        return changed is null ? null : $"the patches change --{changed}, or the volume that it refers to";
+    }
 
     private static bool IsReserved(string flag) => ArgumentRules.IsOwned(flag) || ArgumentRules.IsLocation(flag) || flag == WalVolume.Flag;
 }

@@ -19,7 +19,8 @@ internal sealed class EtcdPod
 
     private EtcdPod(JsonObject root, ObservedPod observed)
     {
-        (_root, _observed) = (root, observed);
+        _root = root;
+        _observed = observed;
         IEnumerable<EtcdNameValue> variables = observed.Environment
             .Where(v => v.FieldPath is null && v.Value.Length > 0 && ArgumentRules.FlagOf(v.Name) is not null)
             .Select(v => new EtcdNameValue(ArgumentRules.FlagOf(v.Name)!, v.Value));
@@ -51,10 +52,15 @@ internal sealed class EtcdPod
         JsonObject pod = _root.DeepClone().AsObject();
         JsonObject container = ContainerOf(pod);
         MountAtHostPaths(container);
-        Array.ForEach(["command", "args", "image"], field => container.Remove(field));
+        container.Remove("command");
+        container.Remove("args");
+        container.Remove("image");
         if (container["env"] is JsonArray variables)
         {
-            variables.Where(IsSetting).ToList().ForEach(variable => variables.Remove(variable));
+            foreach (JsonNode? variable in variables.Where(IsSetting).ToList())
+            {
+                variables.Remove(variable);
+            }
         }
 
         var metadata = pod["metadata"] as JsonObject;
@@ -63,11 +69,16 @@ internal sealed class EtcdPod
         (metadata?["annotations"] as JsonObject)?.Remove(RestartedPod.Annotation);
         foreach (JsonObject parent in new[] { metadata, pod["spec"], container }.OfType<JsonObject>())
         {
-            parent.Where(f => f.Value is null || (OptionalSections.Contains(f.Key) && f.Value.ToJsonString() is "{}" or "[]")).ToList()
-                .ForEach(field => parent.Remove(field.Key));
+            foreach (string name in parent.Where(IsEmpty).Select(field => field.Key).ToList())
+            {
+                parent.Remove(name);
+            }
         }
 
         return pod;
+
+        static bool IsEmpty(KeyValuePair<string, JsonNode?> field)
+            => field.Value is null || (OptionalSections.Contains(field.Key) && field.Value.ToJsonString() is "{}" or "[]");
 
         static bool IsSetting(JsonNode? variable)
             => variable is JsonObject && ArgumentRules.FlagOf($"{variable["name"]}") is not null && $"{variable["value"]}".Length > 0;
@@ -76,8 +87,10 @@ internal sealed class EtcdPod
     /// <summary>Checks whether two pods run the same etcd in the same way.</summary>
     /// <param name="isIgnored">Selects the flags that may differ.</param>
     public bool IsEquivalentTo(EtcdPod other, Func<string, bool> isIgnored)
-        => StartsEtcdDirectly && other.StartsEtcdDirectly && EtcdImage.AreSame(Image, other.Image)
-            && FlagLines(isIgnored).SequenceEqual(other.FlagLines(isIgnored)) && HasOutlineOf(other);
+    {
+        bool runsSameEtcd = StartsEtcdDirectly && other.StartsEtcdDirectly && EtcdImage.AreSame(Image, other.Image);
+        return runsSameEtcd && FlagLines(isIgnored).SequenceEqual(other.FlagLines(isIgnored)) && HasOutlineOf(other);
+    }
 
     public bool HasOutlineOf(EtcdPod other) => StrategicMergePatch.Between(Outline(), other.Outline()).Count == 0;
 
@@ -110,7 +123,10 @@ internal sealed class EtcdPod
             foreach (JsonArray probe in container.Select(f => ((f.Value as JsonObject)?["exec"] as JsonObject)?["command"])
                 .OfType<JsonArray>())
             {
-                probe.ToList().ForEach(word => word?.ReplaceWith($"{word}".Replace($"={path}/", $"={host}/", StringComparison.Ordinal)));
+                foreach (JsonNode? word in probe.ToList())
+                {
+                    word?.ReplaceWith($"{word}".Replace($"={path}/", $"={host}/", StringComparison.Ordinal));
+                }
             }
         }
     }

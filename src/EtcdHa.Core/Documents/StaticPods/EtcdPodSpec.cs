@@ -70,12 +70,13 @@ internal sealed partial record EtcdPodSpec
             string? given = ExtraArgs.LastOrDefault(a => a.Name == EtcdFlags.ListenMetricsUrls)?.Value.Split(',')[0];
             Match url = ListenUrl().Match(given ?? "");
             string host = url.Groups["host"].Value;
+            bool hasPort = ushort.TryParse(url.Groups["port"].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
+                && port > 0;
+            bool isHttps = url.Groups["scheme"].Value.Equals("https", StringComparison.OrdinalIgnoreCase);
             return (
                 host.Length > 0 ? host.Trim('[', ']') : Loopback,
-                ushort.TryParse(url.Groups["port"].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0
-                    ? port
-                    : EtcdManifestShape.KubeadmMetricsPort,
-                url.Groups["scheme"].Value.Equals("https", StringComparison.OrdinalIgnoreCase) ? "HTTPS" : "HTTP");
+                hasPort ? port : EtcdManifestShape.KubeadmMetricsPort,
+                isHttps ? "HTTPS" : "HTTP");
         }
     }
 

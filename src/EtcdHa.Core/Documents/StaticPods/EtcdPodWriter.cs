@@ -153,7 +153,8 @@ internal sealed class EtcdPodWriter
     private void LivenessProbe(EtcdPodSpec spec)
     {
         // In seconds. A period of 0 stands for the Kubernetes default.
-        (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
+        int initialDelay = spec.Shape.StartupPath is null ? 15 : 10;
+        int period = spec.Shape.StartupPath is null ? 0 : 10;
         if (spec.Shape.ListensForMetrics)
         {
             Probe(spec, "livenessProbe", failureThreshold: 8, spec.Shape.LivenessPath, initialDelay, period);

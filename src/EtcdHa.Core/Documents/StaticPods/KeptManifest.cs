@@ -48,9 +48,22 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
             ReplaceAddress(pod, OldAddress ?? member.Address, member.Address);
 
             // etcd exits if it has a discovery flag as well as --initial-cluster.
-            Array.ForEach(["force-new-cluster", "discovery", "discovery-srv", "discovery-srv-name"], flag => flags[flag] = null);
-            List<string> own = [.. BootstrapFlags.Names, "name", .. RaisesQuota ? [EtcdQuota.Flag] : Array.Empty<string>()];
-            own.ForEach(flag => flags[flag] = desired.Settings.GetValueOrDefault(flag));
+            string[] removed = ["force-new-cluster", "discovery", "discovery-srv", "discovery-srv-name"];
+            foreach (string flag in removed)
+            {
+                flags[flag] = null;
+            }
+
+            List<string> own = [.. BootstrapFlags.Names, "name"];
+            if (RaisesQuota)
+            {
+                own.Add(EtcdQuota.Flag);
+            }
+
+            foreach (string flag in own)
+            {
+                flags[flag] = desired.Settings.GetValueOrDefault(flag);
+            }
         }
 
         string edited = Write(pod);
@@ -63,9 +76,14 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
     {
         string[] fixedFlags =
             [.. CertificatePaths.Flags.Values, CertificatePaths.PeerCaFlag, "data-dir", WalVolume.Flag, "initial-advertise-peer-urls"];
-        return fixedFlags.All(flag => edited.Settings.GetValueOrDefault(flag) == desired.Settings.GetValueOrDefault(flag))
-            && edited.Settings.Keys.Except(desired.Settings.Keys).All(IsKnown)
-            && Listens(EtcdUrls.ListenPeerFlag) && Listens(EtcdUrls.ListenClientFlag);
+        return HasDesiredLocations() && HasOnlyKnownFlags() && ListensAsDesired();
+
+        bool HasDesiredLocations()
+            => fixedFlags.All(flag => edited.Settings.GetValueOrDefault(flag) == desired.Settings.GetValueOrDefault(flag));
+
+        bool HasOnlyKnownFlags() => edited.Settings.Keys.Except(desired.Settings.Keys).All(IsKnown);
+
+        bool ListensAsDesired() => Listens(EtcdUrls.ListenPeerFlag) && Listens(EtcdUrls.ListenClientFlag);
 
         bool IsKnown(string flag)
             => EtcdFlags.Find(flag) is { } span && (EtcdImage.VersionIn(desired.Image) is not { } v || span.Includes(v));
@@ -96,14 +114,26 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
 
         foreach (string flag in origin.Settings.Keys.Union(desired.Settings.Keys))
         {
-            (string? was, string? now) = (origin.Settings.GetValueOrDefault(flag), desired.Settings.GetValueOrDefault(flag));
-            flags[flag] = was != now && flags[flag] == was ? now : flags[flag];
+            string? was = origin.Settings.GetValueOrDefault(flag);
+            string? now = desired.Settings.GetValueOrDefault(flag);
+            if (was != now && flags[flag] == was)
+            {
+                flags[flag] = now;
+            }
         }
 
         EtcdNameValue[] before = [.. flags.All];
         EtcdNameValue[] after = Renamed(before, desired);
-        before.Except(after).ToList().ForEach(flag => flags[flag.Name] = null);
-        after.Except(before).ToList().ForEach(flag => flags[flag.Name] = flag.Value);
+        foreach (EtcdNameValue flag in before.Except(after))
+        {
+            flags[flag.Name] = null;
+        }
+
+        foreach (EtcdNameValue flag in after.Except(before))
+        {
+            flags[flag.Name] = flag.Value;
+        }
+
         return true;
     }
 
@@ -115,13 +145,25 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
     private EtcdPod Origin(EtcdPod found, EtcdTopology topology, EtcdMember member)
     {
         EtcdPodSpec spec = EtcdManifest.SpecOf(topology, member);
-        IEnumerable<EtcdManifestShape> others = Change != ManifestChange.KubernetesVersion ? [] : Enumerable.Reverse(KubernetesReleases.All)
-            .SelectMany(release => Enumerable.Range(0, release.CheckedPatch + 1).Select(patch => release.Shapes.At(patch)));
+        IEnumerable<EtcdManifestShape> others = [];
+        if (Change == ManifestChange.KubernetesVersion)
+        {
+            others = Enumerable.Reverse(KubernetesReleases.All)
+                .SelectMany(release => Enumerable.Range(0, release.CheckedPatch + 1).Select(patch => release.Shapes.At(patch)));
+        }
+
         string[] lines = Lines(found);
-        return (from shape in others.Prepend(spec.Shape).Distinct()
-                from names in new[] { spec.UsesCurrentFlagNames, !spec.UsesCurrentFlagNames }
-                select TryWrite(spec with { Shape = shape, UsesCurrentFlagNames = names })).OfType<EtcdPod>()
-            .MinBy(candidate => Lines(candidate) is var own ? own.Except(lines).Count() + lines.Except(own).Count() : 0)!;
+        IEnumerable<EtcdPod?> candidates =
+            from shape in others.Prepend(spec.Shape).Distinct()
+            from names in new[] { spec.UsesCurrentFlagNames, !spec.UsesCurrentFlagNames }
+            select TryWrite(spec with { Shape = shape, UsesCurrentFlagNames = names });
+        return candidates.OfType<EtcdPod>().MinBy(DifferingLines)!;
+
+        int DifferingLines(EtcdPod candidate)
+        {
+            string[] own = Lines(candidate);
+            return own.Except(lines).Count() + lines.Except(own).Count();
+        }
 
         static string[] Lines(EtcdPod pod) => [.. pod.FlagLines(BootstrapFlags.Includes), .. YamlJson.Write(pod.Outline()).Split('\n')];
 
@@ -167,8 +209,12 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
     {
         if (node is JsonObject or JsonArray)
         {
-            (node is JsonObject fields ? fields.Select(f => f.Value) : node.AsArray()).ToList()
-                .ForEach(child => ReplaceAddress(child, from, to));
+            IEnumerable<JsonNode?> children = node is JsonObject fields ? fields.Select(f => f.Value) : node.AsArray();
+            foreach (JsonNode? child in children.ToList())
+            {
+                ReplaceAddress(child, from, to);
+            }
+
             return;
         }
 

@@ -53,7 +53,10 @@ internal static class ManifestImport
                 {
                     HasSameFlagOrder = texts.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
                 };
-                best = best is null || candidate.IsBetterThan(best, settings) ? candidate : best;
+                if (best is null || candidate.IsBetterThan(best, settings))
+                {
+                    best = candidate;
+                }
             }
             catch (EtcdTopologyException e)
             {
@@ -64,8 +67,11 @@ internal static class ManifestImport
 
         ValidatedTopology read = best?.Topology ?? throw refusal!;
         EtcdTopology result = WithAbsentMembers(read.Topology with { Patches = [] }, members[0].Name, settings);
-        result = name == EtcdImage.DefaultName && digest is null ? result
-            : EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
+        if (name != EtcdImage.DefaultName || digest is not null)
+        {
+            result = EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
+        }
+
         return new(
             settings.ManagedBy == EtcdManager.Systemd ? result : ManifestPatches.Add(result, manifests),
             [.. found.SelectMany(f => f.ImportWarnings), .. read.Warnings]);
@@ -75,20 +81,16 @@ internal static class ManifestImport
     private static EtcdTopology WithAbsentMembers(EtcdTopology topology, string modelName, ObservedSettings settings)
     {
         EtcdMember model = topology.Members.First(m => m.Name == modelName);
-        return topology with
+        return topology with { Members = [.. topology.Members.Select(m => IsAbsent(m) ? WithModelArguments(m) : m)] };
+
+        bool IsAbsent(EtcdMember member) => settings.AbsentMembers.Any(absent => absent.Name == member.Name);
+
+        EtcdMember WithModelArguments(EtcdMember member)
         {
-            Members =
-            [
-                .. topology.Members.Select(member => settings.AbsentMembers.All(absent => absent.Name != member.Name) ? member : member with
-                {
-                    ExtraArgs =
-                    [
-                        .. model.At(member.Address).ExtraArgs
-                            .Where(argument => EtcdUrls.Parse(argument.Value).All(url => url.IsLocal || url.Host == member.Address)),
-                    ],
-                }),
-            ],
-        };
+            IEnumerable<EtcdNameValue> arguments = model.At(member.Address).ExtraArgs
+                .Where(argument => EtcdUrls.Parse(argument.Value).All(url => url.IsLocal || url.Host == member.Address));
+            return member with { ExtraArgs = [.. arguments] };
+        }
     }
 
     private static string Written(EtcdTopology topology, ObservedMember member)
@@ -115,11 +117,15 @@ internal static class ManifestImport
 
         (KubernetesRelease Release, int Patch)[] all =
             [.. KubernetesReleases.All.SelectMany(r => Enumerable.Range(0, r.CheckedPatch + 1), (release, patch) => (release, patch))];
-        (KubernetesRelease Release, int Patch)[] fitting =
+        (KubernetesRelease Release, int Patch)[] candidates =
             [.. all.Where(v => v.Release.EtcdTag(v.Patch) == tag || v.Release.PreviousMinorEtcdTags.At(v.Patch) == tag)];
+        if (candidates.Length == 0)
+        {
+            candidates = [.. all.Where(v => v.Patch == v.Release.CheckedPatch)];
+        }
+
         string?[] named = [settings.ConfiguredVersion, settings.KubeletVersion];
-        return from v in (fitting.Length > 0 ? fitting : all.Where(v => v.Patch == v.Release.CheckedPatch))
-                   .Union(all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}")))
+        return from v in candidates.Union(all.Where(v => named.Contains($"v1.{v.Release.Minor}.{v.Patch}")))
                from api in Apis(v.Release, settings)
                select (new KubernetesVersion(1, v.Release.Minor, v.Patch), api);
     }
@@ -141,9 +147,18 @@ internal static class ManifestImport
 
     private static (string Repository, string Name, string Tag, string? Digest) ImageOf(
         ObservedMember member, ObservedPod pod, ObservedSettings settings)
-        => EtcdImage.Parse(pod.Image ?? "") is { } image && (image.Tag ?? (image.Digest is null ? null : settings.EtcdVersion)) is { } tag
-            ? (image.Repository, image.Name, tag, image.Digest)
-            : throw Unrepresentable(member, "image", pod.Image ?? "", "the image as repository/name:tag");
+    {
+        if (EtcdImage.Parse(pod.Image ?? "") is { } image)
+        {
+            string? tag = image.Tag ?? (image.Digest is null ? null : settings.EtcdVersion);
+            if (tag is not null)
+            {
+                return (image.Repository, image.Name, tag, image.Digest);
+            }
+        }
+
+        throw Unrepresentable(member, "image", pod.Image ?? "", "the image as repository/name:tag");
+    }
 
     // The order is that of the longest --initial-cluster, because older manifests do not list members that were added later.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods, ObservedSettings settings)
@@ -238,9 +253,10 @@ internal static class ManifestImport
                 Pod.Environment.Where(variable => variable.FieldPath is null && IsFlag(variable, defaults))
                 .Select(variable => new EtcdNameValue(ArgumentRules.FlagOf(variable.Name)!, variable.Value)).Except(defaults);
             return Pod.Flags
-                .Where((flag, i) => (extrasComeLast && i > leading.Length) || !defaults.Contains(flag)
-                    || Pod.Flags.Count(f => f.Name == flag.Name) > 1)
+                .Where((flag, i) => (extrasComeLast && i > leading.Length) || IsCustomized(flag))
                 .Concat(variables).Where(flag => !ArgumentRules.IsOwned(flag.Name) && !ArgumentRules.IsLocation(flag.Name));
+
+            bool IsCustomized(EtcdNameValue flag) => !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1;
         }
 
         // A variable that duplicates a generated flag is not imported, because etcd exits if both set the same option.
@@ -263,8 +279,12 @@ internal static class ManifestImport
         }
 
         // If the manifest's value contains a variable, the running etcd process has the expanded value.
-        private string? Expanded(string flag) => SettingOf(Member, Pod, flag) is var value
-            && value?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?[flag] ?? value : value;
+        private string? Expanded(string flag)
+        {
+            string? value = SettingOf(Member, Pod, flag);
+            bool hasVariable = value?.Contains('$', StringComparison.Ordinal) == true;
+            return hasVariable ? Member.Settings?[flag] ?? value : value;
+        }
 
         // The peer certificate is the last resort. kubeadm puts the host's address first among its IP SANs.
         private string Address()
@@ -279,8 +299,16 @@ internal static class ManifestImport
                 ?? throw Unrepresentable(Member, InitialCluster, Member.PeerUrls[0], "an IP address (etcd binds only to IP addresses)");
         }
 
-        private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
-            && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
+        private static bool IsOfHost(string text)
+        {
+            if (!IpLiteral.TryParse(text, out IPAddress address))
+            {
+                return false;
+            }
+
+            bool isWildcard = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+            return !isWildcard && !IPAddress.IsLoopback(address);
+        }
 
         // Returns the SANs that kubeadm does not add by default. The shared SANs come last, as in a generated kubeadm configuration.
         private string[] Own(IReadOnlyList<string> names) =>

@@ -45,21 +45,29 @@ internal static class ManifestPatches
         }
 
         EtcdPod written = EtcdPod.Parse(EtcdManifest.Write(topology, member))!;
-        (JsonObject from, JsonObject to) = (written.Outline(), found.Outline());
+        JsonObject from = written.Outline();
+        JsonObject to = found.Outline();
 
         // A strategic merge patch identifies a container by its name, so it cannot change the name.
         JsonNode? name = EtcdPod.ContainerOf(to)["name"]?.DeepClone();
         EtcdPod.ContainerOf(to)["name"] = "etcd";
         JsonObject changes = StrategicMergePatch.Between(from, to);
-        JsonArray rename = [new JsonObject { ["op"] = "replace", ["path"] = "/spec/containers/0/name", ["value"] = name }];
+        List<EtcdPatch> patches = [];
+        if (changes.Count > 0)
+        {
+            patches.Add(PatchFields.Of(EtcdPatchType.Strategic, changes));
+        }
+
+        if ($"{name}" != "etcd")
+        {
+            JsonArray rename = [new JsonObject { ["op"] = "replace", ["path"] = "/spec/containers/0/name", ["value"] = name }];
+            patches.Add(PatchFields.Of(EtcdPatchType.Json, rename));
+        }
+
         return member with
         {
             OmittedArgs = [.. written.Settings.Keys.Except(found.Settings.Keys).Where(ArgumentRules.CanOmit).Order(StringComparer.Ordinal)],
-            Patches =
-            [
-                .. changes.Count == 0 ? [] : new[] { PatchFields.Of(EtcdPatchType.Strategic, changes) },
-                .. $"{name}" == "etcd" ? [] : new[] { PatchFields.Of(EtcdPatchType.Json, rename) },
-            ],
+            Patches = [.. patches],
         };
     }
 }

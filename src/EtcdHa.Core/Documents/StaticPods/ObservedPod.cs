@@ -74,7 +74,12 @@ internal sealed record ObservedPod(
     private static string[] Unwrap(IReadOnlyList<string> command)
     {
         int shell = command.TakeWhile(word => word[(word.LastIndexOf('/') + 1)..] is not ("sh" or "bash" or "dash" or "ash")).Count();
-        return shell == command.Count ? [.. command] :
+        if (shell == command.Count)
+        {
+            return [.. command];
+        }
+
+        return
         [
             .. command.Skip(shell + 1).SkipWhile(word => word.StartsWith('-'))
                 .SelectMany(script => script.Split('\n')).Where(line => !line.TrimStart().StartsWith('#'))

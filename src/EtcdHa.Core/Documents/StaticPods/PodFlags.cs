@@ -7,7 +7,14 @@ namespace EtcdHa.Core.Documents.StaticPods;
 internal sealed class PodFlags(JsonObject container)
 {
     /// <summary>Whether the container starts etcd itself. Without a command, the image's entry point is etcd.</summary>
-    public bool StartsEtcdDirectly => $"{Words.FirstOrDefault()}" is var first && (first.StartsWith('-') || first.Split('/')[^1] == "etcd");
+    public bool StartsEtcdDirectly
+    {
+        get
+        {
+            string first = $"{Words.FirstOrDefault()}";
+            return first.StartsWith('-') || first.Split('/')[^1] == "etcd";
+        }
+    }
 
     /// <summary>Whether the settings can be changed. They cannot if a shell script or a configuration file has them.</summary>
     public bool IsEditable => StartsEtcdDirectly && this[EtcdCommandLine.ConfigFile] is null;
@@ -29,8 +36,18 @@ internal sealed class PodFlags(JsonObject container)
             }
 
             JsonNode[][] found = [.. Occurrences().Where(o => o.Flag.Name == name).Select(o => o.Nodes)];
-            found.SkipLast(value is null ? 0 : 1).SelectMany(nodes => nodes).ToList().ForEach(node => node.Parent!.AsArray().Remove(node));
-            switch (value is null ? null : found.LastOrDefault([]))
+            int kept = value is null ? 0 : 1;
+            foreach (JsonNode node in found.SkipLast(kept).SelectMany(nodes => nodes))
+            {
+                node.Parent!.AsArray().Remove(node);
+            }
+
+            if (value is null)
+            {
+                return;
+            }
+
+            switch (found.LastOrDefault([]))
             {
                 case []:
                     Words.Last().Parent!.AsArray().Add($"--{name}={value}");

@@ -66,7 +66,12 @@ internal sealed class PodVolumes
     public string Resolve(string flag, string value)
     {
         bool isPath = flag.EndsWith("-file", StringComparison.Ordinal) || flag.EndsWith("-dir", StringComparison.Ordinal);
-        return !isPath || value.Length == 0 ? value : HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
+        if (!isPath || value.Length == 0)
+        {
+            return value;
+        }
+
+        return HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
     }
 
     /// <summary>Checks whether a data directory that <see cref="Resolve"/> returned is in a hostPath volume.</summary>

@@ -27,7 +27,8 @@ internal static class RestartedPod
         int annotations = fields.FirstOrDefault(i => IsKey(lines[i], indent, "annotations"), -1);
         if (annotations < 0)
         {
-            lines.Insert(annotations = metadata + 1, $"{indent}annotations:{end}");
+            annotations = metadata + 1;
+            lines.Insert(annotations, $"{indent}annotations:{end}");
         }
         else if (lines[annotations].TrimEnd().EndsWith(": {}", StringComparison.Ordinal))
         {

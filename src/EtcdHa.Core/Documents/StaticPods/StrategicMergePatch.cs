@@ -35,7 +35,10 @@ internal static class StrategicMergePatch
 
         if (mergesLists && patch["$retainKeys"] is JsonArray retained)
         {
-            target.Select(field => field.Key).Except(retained.Select(key => $"{key}")).ToList().ForEach(key => target.Remove(key));
+            foreach (string key in target.Select(field => field.Key).Except(retained.Select(item => $"{item}")).ToList())
+            {
+                target.Remove(key);
+            }
         }
 
         foreach ((string name, JsonNode? value) in patch.Where(field => !mergesLists || !field.Key.StartsWith('$')))
@@ -46,11 +49,23 @@ internal static class StrategicMergePatch
             }
             else if (value is JsonObject fields)
             {
-                Apply(target[name] as JsonObject ?? (JsonObject)(target[name] = new JsonObject()), fields, mergesLists);
+                if (target[name] is not JsonObject inner)
+                {
+                    inner = [];
+                    target[name] = inner;
+                }
+
+                Apply(inner, fields, mergesLists);
             }
             else if (mergesLists && value is JsonArray items && KeyOf(name, items) is { } key)
             {
-                Merge(target[name] as JsonArray ?? (JsonArray)(target[name] = new JsonArray()), items, key);
+                if (target[name] is not JsonArray list)
+                {
+                    list = [];
+                    target[name] = list;
+                }
+
+                Merge(list, items, key);
             }
             else
             {
@@ -118,7 +133,8 @@ internal static class StrategicMergePatch
 
             if (old is null)
             {
-                target.Add(old = []);
+                old = [];
+                target.Add(old);
             }
 
             Apply(old, item);
@@ -127,8 +143,15 @@ internal static class StrategicMergePatch
 
     // Returns the field that identifies the items of a list; null if the list is replaced as a whole.
     private static string? KeyOf(string list, IEnumerable<JsonNode?> items)
-        => MergeKeys.TryGetValue(list, out string? key)
-            && items.All(item => item is JsonObject && (item[key] is not null || IsListDirective(item, key))) ? key : null;
+    {
+        if (!MergeKeys.TryGetValue(list, out string? key))
+        {
+            return null;
+        }
+
+        bool areKeyed = items.All(item => item is JsonObject && (item[key] is not null || IsListDirective(item, key)));
+        return areKeyed ? key : null;
+    }
 
     private static JsonObject? Find(JsonArray items, JsonNode item, string key)
         => items.OfType<JsonObject>().FirstOrDefault(other => $"{other[key]}" == $"{item[key]}");

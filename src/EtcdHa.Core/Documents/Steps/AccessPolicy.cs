@@ -34,19 +34,42 @@ internal sealed record AccessPolicy(UnixUser Etcd, bool KeepsExisting = false)
         }
 
         bool isTrustedGroup = ids.Group < FirstLoginId || ids.Group == Etcd.Group;
-        bool keepsOwner = KeepsExisting || found.Owner == owner
-            || (ids.Id == Etcd.Id && !Etcd.IsRoot) || (owner == HostStep.RootOwner && ids.Id < FirstLoginId && isTrustedGroup);
-        int allowed = mode | Tolerates | (keepsOwner && isTrustedGroup && ids.Group != 0 && found.Kind == PathKind.File ? GroupRead : 0);
+        bool isOwnedByEtcd = ids.Id == Etcd.Id && !Etcd.IsRoot;
+        bool systemUserReplacesRoot = owner == HostStep.RootOwner && ids.Id < FirstLoginId && isTrustedGroup;
+        bool keepsOwner = KeepsExisting || found.Owner == owner || isOwnedByEtcd || systemUserReplacesRoot;
+        bool keepsTrustedGroup = keepsOwner && isTrustedGroup && ids.Group != 0;
+        int allowed = mode | Tolerates | (keepsTrustedGroup && found.Kind == PathKind.File ? GroupRead : 0);
+        int kept;
+        if (KeepsExisting)
+        {
+            // No command writes a private key that every user can read.
+            bool isSecret = found.Kind == PathKind.File && (allowed & AnyOther) == 0;
+            kept = isSecret ? found.Mode & ~AnyOther : found.Mode;
+        }
+        else
+        {
+            kept = (found.Mode & ~allowed) == 0 ? found.Mode : mode;
+        }
 
-        // No command writes a private key that every user can read.
-        bool isSecret = found.Kind == PathKind.File && (allowed & AnyOther) == 0;
-        int kept = KeepsExisting ? found.Mode & ~(isSecret ? AnyOther : 0) : (found.Mode & ~allowed) == 0 ? found.Mode : mode;
-        return !CanUse(keepsOwner ? ids : default, kept) ? ofNewPath : (keepsOwner ? found.Owner : owner, kept);
+        if (!CanUse(keepsOwner ? ids : default, kept))
+        {
+            return ofNewPath;
+        }
+
+        return (keepsOwner ? found.Owner : owner, kept);
     }
 
     public static bool IsPublic(PathState path) => path.Kind == PathKind.File && (path.Mode & AnyOther) != 0;
 
     /// <summary>Checks whether etcd can use a path that has the given owner and mode.</summary>
     public bool CanUse(UnixUser owner, int mode)
-        => Etcd.IsRoot || ((mode >> (owner.Id == Etcd.Id ? 6 : owner.Group == Etcd.Group ? 3 : 0)) & Needs) == Needs;
+    {
+        int shift = owner switch
+        {
+            _ when owner.Id == Etcd.Id => 6,
+            _ when owner.Group == Etcd.Group => 3,
+            _ => 0,
+        };
+        return Etcd.IsRoot || ((mode >> shift) & Needs) == Needs;
+    }
 }

@@ -10,7 +10,8 @@ internal static class ManifestDrift
     /// <summary>Returns all differences as a unified diff from the found to the desired manifest; empty if there are none.</summary>
     public static string Of(EtcdPod found, EtcdPod desired)
     {
-        string[] old = [.. found.FlagLines(BootstrapFlags.Includes)], now = [.. desired.FlagLines(BootstrapFlags.Includes)];
+        string[] old = [.. found.FlagLines(BootstrapFlags.Includes)];
+        string[] now = [.. desired.FlagLines(BootstrapFlags.Includes)];
         string flags = string.Concat(old.Except(now).Select(flag => $"- {flag}\n").Concat(now.Except(old).Select(flag => $"+ {flag}\n")));
         return (flags + OfOutline(found, desired)).TrimEnd('\n');
     }

@@ -82,16 +82,19 @@ internal static class MemberSteps
     public static IEnumerable<DirectoryStep> CertificateDirectories(
         EtcdTopology topology, EtcdMember member, IEnumerable<string> files, AccessPolicy access)
     {
+        if (!member.HasDefaultPaths(topology))
+        {
+            return files.Select(file => UnixPath.Parent(member.PathOf(topology, file))).Distinct().Order(StringComparer.Ordinal)
+                .Select(path => new DirectoryStep(path, DirectoryMode, Enforce: false));
+        }
+
         string root = topology.CertificatesDirectory;
-        return !member.HasDefaultPaths(topology)
-            ? files.Select(file => UnixPath.Parent(member.PathOf(topology, file))).Distinct().Order(StringComparer.Ordinal)
-                .Select(path => new DirectoryStep(path, DirectoryMode, Enforce: false))
-            :
-            [
-                new(UnixPath.Parent(root), DirectoryMode, Enforce: false),
-                new(root, DirectoryMode, Enforce: true) { Access = access },
-                new(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true) { Access = access with { Needs = Enter } },
-            ];
+        return
+        [
+            new(UnixPath.Parent(root), DirectoryMode, Enforce: false),
+            new(root, DirectoryMode, Enforce: true) { Access = access },
+            new(UnixPath.Join(root, "etcd"), DirectoryMode, Enforce: true) { Access = access with { Needs = Enter } },
+        ];
     }
 
     /// <summary>The directories must already exist.</summary>
@@ -177,8 +180,9 @@ internal static class MemberSteps
 
     internal static void RequireFilePath(string path, string example)
     {
-        if (!path.StartsWith('/') || path.EndsWith('/') || path.Contains("//", StringComparison.Ordinal) || path.Any(char.IsControl)
-            || path.Split('/').Any(part => part is "." or ".."))
+        bool isAbsoluteFile = path.StartsWith('/') && !path.EndsWith('/');
+        bool isCanonical = !path.Contains("//", StringComparison.Ordinal) && !path.Split('/').Any(part => part is "." or "..");
+        if (!isAbsoluteFile || !isCanonical || path.Any(char.IsControl))
         {
             throw new EtcdHostException(EtcdError.HostPathInvalid, path, example);
         }

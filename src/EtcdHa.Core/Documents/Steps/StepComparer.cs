@@ -16,9 +16,7 @@ internal static class StepComparer
             changes.Add(step switch
             {
                 DirectoryStep directory => Compare(directory, state),
-                FileStep file => Compare(
-                    file, file.Path, file.Owner, file.Mode, state,
-                    state.Paths[file.Path].Sha256 is var found && file.Matches(found) ? found : file.Sha256),
+                FileStep file => Compare(file, state),
                 PendingFileStep file => Compare(file, file.Path, file.Owner, file.Mode, state, null),
                 MoveAsideStep => new StepChange(step, step.Target, null, EtcdChange.Unchanged, ""),
                 UnitStep unit => Compare(unit, state, changes),
@@ -46,10 +44,19 @@ internal static class StepComparer
         }
 
         (string owner, int mode) = AccessOf(step, step.Owner, step.Mode, state);
-        StepDifference difference = found.Kind == PathKind.Absent ? StepDifference.Absent
-            : step.Enforce ? Differences(found, owner, mode, null)
-            : StepDifference.None;
+        StepDifference difference = found.Kind switch
+        {
+            PathKind.Absent => StepDifference.Absent,
+            _ when step.Enforce => Differences(found, owner, mode, null),
+            _ => StepDifference.None,
+        };
         return Change(step, step.Path, owner, mode, found, difference);
+    }
+
+    private static StepChange Compare(FileStep file, HostState state)
+    {
+        string found = state.Paths[file.Path].Sha256;
+        return Compare(file, file.Path, file.Owner, file.Mode, state, file.Matches(found) ? found : file.Sha256);
     }
 
     // A null sha256 means that the content is not generated yet. The file on the host then always counts as different.
@@ -76,12 +83,15 @@ internal static class StepComparer
         bool fileChanged = before.Any(c => c.Change != EtcdChange.Unchanged && step.ConfiguredBy.Contains(c.Path));
         bool configuredAfterStart = step.ConfiguredBy.Any(path =>
             state.Paths.TryGetValue(path, out PathState? file) && file.ModifiedAt > found.StartedAt);
-        string reason = fileChanged ? "configuration changed"
-            : !found.IsRunning ? $"unit is {found.ActiveState} ({found.SubState})"
-            : step.Argument.Length > 0 && !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
-            : configuredAfterStart ? "the unit's configuration changed after the unit was started"
-            : found.UnitFileState == "disabled" ? "unit is disabled"
-            : "";
+        string reason = found switch
+        {
+            _ when fileChanged => "configuration changed",
+            { IsRunning: false } => $"unit is {found.ActiveState} ({found.SubState})",
+            _ when step.Argument.Length > 0 && !found.Arguments.Contains(step.Argument) => $"running without {step.Argument}",
+            _ when configuredAfterStart => "the unit's configuration changed after the unit was started",
+            { UnitFileState: "disabled" } => "unit is disabled",
+            _ => "",
+        };
         return new StepChange(step, step.Unit, null, reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted, reason);
     }
 

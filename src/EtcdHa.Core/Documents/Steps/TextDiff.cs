@@ -13,8 +13,10 @@ internal static partial class TextDiff
     /// <summary>Returns the unified diff of two texts, without file headers. The diff is empty if the texts have the same lines.</summary>
     public static string Unified(string before, string after)
     {
-        (string old, string desired) = (Normalize(before), Normalize(after));
-        (int oldLines, int desiredLines) = (old.AsSpan().Count('\n') + 1, desired.AsSpan().Count('\n') + 1);
+        string old = Normalize(before);
+        string desired = Normalize(after);
+        int oldLines = old.AsSpan().Count('\n') + 1;
+        int desiredLines = desired.AsSpan().Count('\n') + 1;
         if ((long)oldLines * desiredLines > MaxLinePairs)
         {
             return string.Create(
