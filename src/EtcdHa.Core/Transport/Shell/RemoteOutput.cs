@@ -28,11 +28,14 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     {
         // English text is reliable here, because all scripts run with LC_ALL=C.
         bool ErrorContains(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
-        EtcdError? id = ExitCode == 0 ? null
-            : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch
-            : ErrorContains("No space left on device") || ErrorContains("Disk quota exceeded") ? EtcdError.HostDiskFull
-            : ErrorContains("Read-only file system") ? EtcdError.HostFileSystemReadOnly
-            : null;
+        EtcdError? id = ExitCode switch
+        {
+            0 => null,
+            OtherFileSystem => EtcdError.HostFileSystemMismatch,
+            _ when ErrorContains("No space left on device") || ErrorContains("Disk quota exceeded") => EtcdError.HostDiskFull,
+            _ when ErrorContains("Read-only file system") => EtcdError.HostFileSystemReadOnly,
+            _ => null,
+        };
         if (id is not null)
         {
             throw new EtcdHostException(id.Value, Host, LastErrorLines) { Subject = Host };

@@ -52,9 +52,16 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
         try
         {
-            (RootShell? shell, SshExecResult result) = takesTurn
-                ? await TakeTurnAsync(idle, script, marker, timeout.Token)
-                : (null, await ExecuteAsync(script, script.AsRoot, marker, transfer, timeout.Token));
+            RootShell? shell = null;
+            SshExecResult result;
+            if (takesTurn)
+            {
+                (shell, result) = await TakeTurnAsync(idle, script, marker, timeout.Token);
+            }
+            else
+            {
+                result = await ExecuteAsync(script, script.AsRoot, marker, transfer, timeout.Token);
+            }
 
             // Do not reuse a shell after a cancellation or a timeout. The signal for that script could kill the next one.
             if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
@@ -76,7 +83,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
         catch (EtcdSshException)
         {
-            Array.ForEach(markers, _lost.Add);
+            foreach (string lost in markers)
+            {
+                _lost.Add(lost);
+            }
+
             throw;
         }
         finally
@@ -189,13 +200,27 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
 
         string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
-        string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
-            : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal)
-                ? "a /proc file system that lets root access the open files of another user's process"
-            : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
-            : null;
-        return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }
-            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), errorText) { Subject = host };
+        if (MissingTool(result, errorText) is { } missing)
+        {
+            return new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host };
+        }
+
+        return new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), errorText) { Subject = host };
+    }
+
+    private static string? MissingTool(SshExecResult result, string errorText)
+    {
+        if (result.ExitStatus == RemoteShellProtocol.UnsupportedShell)
+        {
+            return "sh with a built-in printf";
+        }
+
+        if (errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal))
+        {
+            return "a /proc file system that lets root access the open files of another user's process";
+        }
+
+        return errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64" : null;
     }
 
     private static string Ending(SshExecResult result) => result.ExitSignal ?? "exit status " + result.ExitStatus;

@@ -33,7 +33,8 @@ internal sealed class SshDialogue
                 return null;
             }
 
-            (_question, _turn) = (question, new(lastWord, null));
+            _turn = new(lastWord, null);
+            _question = question;
             Monitor.Pulse(_lock);
             return _turn.Answered;
         }
@@ -59,7 +60,8 @@ internal sealed class SshDialogue
                 Monitor.Wait(_lock);
             }
 
-            (ReadOnlyMemory<byte>? next, _question) = (_question, null);
+            ReadOnlyMemory<byte>? next = _question;
+            _question = null;
             if (next is not null)
             {
                 return next;
@@ -131,7 +133,8 @@ internal sealed class SshDialogue
         private void Drain(OutputSink target)
         {
             int found = _bytes.WrittenSpan.IndexOf(target.Start);
-            (int start, int end) = (found + target.Start.Length, _bytes.WrittenCount - KeptLength);
+            int start = found + target.Start.Length;
+            int end = _bytes.WrittenCount - KeptLength;
             if (found >= 0 && start < end)
             {
                 target.Write(_bytes.WrittenMemory[start..end]);

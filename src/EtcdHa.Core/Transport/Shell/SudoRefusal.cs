@@ -42,13 +42,23 @@ internal static class SudoRefusal
         ];
         EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Message, StringComparison.Ordinal)).Id
             ?? (promptedTwice ? EtcdError.SudoPasswordIncorrect : null);
-        return id is { } known ? new EtcdSudoException(known, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
-            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoNotFound, host) { Subject = host }
-            : lines.Any(
-                line => line.StartsWith("sudo: ", StringComparison.Ordinal)
-                    && !line.Contains("unable to resolve host", StringComparison.Ordinal))
-                ? new EtcdSudoException(EtcdError.SudoFailed, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
-                : null;
+        if (id is { } known)
+        {
+            return WithText(known);
+        }
+
+        if (lines.Any(IsMissing))
+        {
+            return new EtcdSudoException(EtcdError.SudoNotFound, host) { Subject = host };
+        }
+
+        return lines.Any(IsError) ? WithText(EtcdError.SudoFailed) : null;
+
+        EtcdSudoException WithText(EtcdError error)
+            => new(error, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host };
+
+        static bool IsError(string line)
+            => line.StartsWith("sudo: ", StringComparison.Ordinal) && !line.Contains("unable to resolve host", StringComparison.Ordinal);
     }
 
     // For example "sh: 1: exec: sudo: not found" or "sudo: command not found".

@@ -51,10 +51,12 @@ internal sealed class SshConfig(SshConfigQuery query)
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
     /// <summary>False once a keyword that does not accumulate is set, because OpenSSH uses only its first value.</summary>
-    public bool AcceptsValue(SshConfigKeyword keyword) =>
-        keyword.Accumulates
-        || (keyword.Name is "ProxyJump" or "ProxyCommand" ? First("ProxyJump") is null && First("ProxyCommand") is null
-            : First(keyword.Name) is null);
+    public bool AcceptsValue(SshConfigKeyword keyword) => keyword switch
+    {
+        { Accumulates: true } => true,
+        { Name: "ProxyJump" or "ProxyCommand" } => First("ProxyJump") is null && First("ProxyCommand") is null,
+        _ => First(keyword.Name) is null,
+    };
 
     public void Add(SshConfigKeyword keyword, SshConfigValue value)
     {
@@ -102,10 +104,15 @@ internal sealed class SshConfig(SshConfigQuery query)
         StringBuilder filled = new();
         for (int i = 0; i < text.Length; i++)
         {
-            if (variable is not null && text[i] == '$' && i + 1 < text.Length && text[i + 1] == '{')
+            if (variable is not null && text.AsSpan(i) is ['$', '{', ..])
             {
                 int close = text.IndexOf('}', i);
-                string variableName = close < 0 ? throw Invalid(value, $"'{text}' has a ${{ without a closing }}") : text[(i + 2)..close];
+                if (close < 0)
+                {
+                    throw Invalid(value, $"'{text}' has a ${{ without a closing }}");
+                }
+
+                string variableName = text[(i + 2)..close];
                 filled.Append(variable(variableName)
                     ?? throw Invalid(value, $"'{text}' refers to the environment variable '{variableName}', which is not set"));
                 i = close;
@@ -118,7 +125,8 @@ internal sealed class SshConfig(SshConfigQuery query)
                 continue;
             }
 
-            char name = ++i < text.Length ? text[i] : '\0';
+            i++;
+            char name = i < text.Length ? text[i] : '\0';
             filled.Append(name == '%' ? "%"
                 : token(name) ?? throw Invalid(value, $"'{text}' contains an unsupported % token; write %% for a literal percent sign"));
         }

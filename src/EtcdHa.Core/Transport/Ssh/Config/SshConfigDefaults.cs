@@ -40,9 +40,12 @@ internal sealed class SshConfigDefaults(SshConfig config)
     /// <summary>
     /// The absolute path of the agent's socket, <c>none</c>, <c>SSH_AUTH_SOCK</c>, or a variable written as <c>$NAME</c>.
     /// </summary>
-    public string? IdentityAgent => config.First("IdentityAgent") is not { } value ? null
-        : value.IsNone || value.Text == SshPaths.AgentVariable || value.Text is ['$', not '{', ..] ? value.Text
-        : File(value.Text, value);
+    public string? IdentityAgent => config.First("IdentityAgent") switch
+    {
+        null => null,
+        { } value when value.IsNone || value.Text is SshPaths.AgentVariable or ['$', not '{', ..] => value.Text,
+        { } value => File(value.Text, value),
+    };
 
     /// <summary>Empty if every IdentityFile is <c>none</c>; null if there is no IdentityFile.</summary>
     public IEnumerable<string>? IdentityFiles => config.All("IdentityFile") is { Count: > 0 } all ? Files(all) : null;
@@ -97,14 +100,20 @@ internal sealed class SshConfigDefaults(SshConfig config)
     }
 
     /// <summary>Sets the values of the tokens %r and %p. Call it before reading a path or a jump host, which can contain them.</summary>
-    public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
+    public void Complete(string userName, int port)
+    {
+        _userName = userName;
+        _port = port;
+    }
 
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
     /// <returns>The paths; empty if the value is <c>none</c>; null if the keyword is not set.</returns>
-    public IEnumerable<string>? HostKeyFiles(string keyword) =>
-        config.First(keyword) is not { } value ? null
-        : value.IsNone ? []
-        : value.Arguments.Select(path => File(path, value));
+    public IEnumerable<string>? HostKeyFiles(string keyword) => config.First(keyword) switch
+    {
+        null => null,
+        { IsNone: true } => [],
+        { } value => value.Arguments.Select(path => File(path, value)),
+    };
 
     private static void Refuse(SshConfig found, string keyword)
     {

@@ -53,13 +53,14 @@ internal sealed class SshConfigFiles : ISshConfigFiles
     {
         try
         {
-            return [.. Directory.EnumerateFileSystemEntries(folder).Where(path => Path.GetFileName(path) is var name
-                && (hidden || !name.StartsWith('.')) && matches(name))];
+            return [.. Directory.EnumerateFileSystemEntries(folder).Where(path => IsMatch(Path.GetFileName(path)))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return [];
         }
+
+        bool IsMatch(string name) => (hidden || !name.StartsWith('.')) && matches(name);
     }
 
     // A simple pattern such as *.conf is matched without a regex, because building one takes longer than opening a connection.

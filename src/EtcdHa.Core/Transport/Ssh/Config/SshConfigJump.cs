@@ -22,12 +22,21 @@ internal static class SshConfigJump
     {
         bool isUri = text.StartsWith(Scheme, StringComparison.Ordinal);
         string hop = isUri ? text[Scheme.Length..] : text;
-        hop = isUri && hop.EndsWith('/') ? hop[..^1] : hop;
+        if (isUri && hop.EndsWith('/'))
+        {
+            hop = hop[..^1];
+        }
 
         // A colon without a port, as in "host:", is accepted. As in OpenSSH, an IPv6 address is valid only in brackets.
-        hop = hop.EndsWith(':') ? hop[..^1] : hop;
+        if (hop.EndsWith(':'))
+        {
+            hop = hop[..^1];
+        }
+
         string host = hop[(hop.LastIndexOf('@') + 1)..];
-        if ((isUri && hop.Contains('?', StringComparison.Ordinal)) || (!host.StartsWith('[') && host.Count(c => c == ':') > 1))
+        bool hasQuery = isUri && hop.Contains('?', StringComparison.Ordinal);
+        bool isBareIPv6 = !host.StartsWith('[') && host.Count(c => c == ':') > 1;
+        if (hasQuery || isBareIPv6)
         {
             return null;
         }

@@ -42,7 +42,8 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
                 i++;
             }
 
-            if (i == start || i - start > 7 || (i < text.Length && !Units.ContainsKey(char.ToLowerInvariant(text[i]))))
+            bool hasUnknownUnit = i < text.Length && !Units.ContainsKey(char.ToLowerInvariant(text[i]));
+            if (i == start || i - start > 7 || hasUnknownUnit)
             {
                 return null;
             }

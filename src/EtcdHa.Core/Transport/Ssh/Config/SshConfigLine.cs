@@ -27,10 +27,22 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
         string rest = end < 0 ? "" : line[end..].TrimStart(Blank);
 
         // ssh_config allows both "Keyword value" and "Keyword=value".
-        rest = rest.StartsWith('=') ? rest[1..].TrimStart(Blank) : rest;
-        return keyword.Length == 0 ? throw new FormatException("the line does not begin with a keyword")
-            : rest.Length == 0 ? throw new FormatException($"the keyword {keyword} has no argument")
-            : new SshConfigLine(keyword.ToLowerInvariant(), rest, Split(rest));
+        if (rest.StartsWith('='))
+        {
+            rest = rest[1..].TrimStart(Blank);
+        }
+
+        if (keyword.Length == 0)
+        {
+            throw new FormatException("the line does not begin with a keyword");
+        }
+
+        if (rest.Length == 0)
+        {
+            throw new FormatException($"the keyword {keyword} has no argument");
+        }
+
+        return new SshConfigLine(keyword.ToLowerInvariant(), rest, Split(rest));
     }
 
     private static List<string> Split(string text)
@@ -61,9 +73,12 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
         for (; i < text.Length && (quote != '\0' || text[i] is not (' ' or '\t')); i++)
         {
             char c = text[i];
-            if (c == '\\' && i + 1 < text.Length && (text[i + 1] is '\'' or '"' or '\\' || (quote == '\0' && text[i + 1] == ' ')))
+            char next = i + 1 < text.Length ? text[i + 1] : '\0';
+            bool canEscapeNext = next is '\'' or '"' or '\\' || (quote == '\0' && next == ' ');
+            if (c == '\\' && canEscapeNext)
             {
-                word.Append(text[++i]);
+                word.Append(next);
+                i++;
             }
             else if (quote == '\0' && c is '"' or '\'')
             {

@@ -13,10 +13,15 @@ internal static class SshConfigMatch
 
     /// <param name="host">The host name as the user wrote it.</param>
     /// <exception cref="FormatException">A pattern is empty.</exception>
-    public static SshConfigBlock Host(SshConfigLine line, string host) =>
-        line.Arguments.Count == 0 || line.Arguments.Contains("")
-            ? throw new FormatException("the keyword Host has an empty pattern")
-            : new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
+    public static SshConfigBlock Host(SshConfigLine line, string host)
+    {
+        if (line.Arguments.Count == 0 || line.Arguments.Contains(""))
+        {
+            throw new FormatException("the keyword Host has an empty pattern");
+        }
+
+        return new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
+    }
 
     /// <param name="isFinalPass">Whether this is the second pass, after the first has determined the host name. Only then are <c>final</c>
     /// and <c>canonical</c> true.</param>
@@ -46,7 +51,8 @@ internal static class SshConfigMatch
             }
 
             others++;
-            string argument = ++i < line.Arguments.Count
+            i++;
+            string argument = i < line.Arguments.Count
                 ? line.Arguments[i]
                 : throw new FormatException($"the Match criterion '{name}' has no argument");
             if (Undecidable.Contains(name))
@@ -66,8 +72,11 @@ internal static class SshConfigMatch
             applies &= negated != SshPattern.MatchesAny(argument.Split(','), subject);
         }
 
-        return line.Arguments.Count == 0 || (all && others > 0)
-            ? throw new FormatException("a Match line must have at least one criterion, and must not combine 'all' with other criteria")
-            : new SshConfigBlock(applies, applies ? undecided : null, place);
+        if (line.Arguments.Count == 0 || (all && others > 0))
+        {
+            throw new FormatException("a Match line must have at least one criterion, and must not combine 'all' with other criteria");
+        }
+
+        return new SshConfigBlock(applies, applies ? undecided : null, place);
     }
 }

@@ -56,11 +56,14 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
 
     private void Pass(string path, string? systemPath)
     {
-        (_isUsers, _folder, _fileCount) = (systemPath is not null, Path.Combine(query.HomeDirectory, ".ssh"), 0);
+        _isUsers = systemPath is not null;
+        _folder = Path.Combine(query.HomeDirectory, ".ssh");
+        _fileCount = 0;
         File(path, 0, new SshConfigBlock(true));
         if (systemPath is not null)
         {
-            (_isUsers, _folder) = (false, Path.GetDirectoryName(systemPath)!);
+            _isUsers = false;
+            _folder = Path.GetDirectoryName(systemPath)!;
             File(systemPath, 0, new SshConfigBlock(true));
         }
     }
@@ -149,12 +152,22 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
                 : throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{rest}'");
         }
 
-        string? wrong = line.Arguments.FirstOrDefault(argument => !keyword.IsValid(argument));
-        return line.Arguments.Count == 0 ? throw new FormatException($"the keyword {keyword.Name} has no argument")
-            : line.Arguments.Count > 1 && !keyword.TakesSeveral
-                ? throw new FormatException($"the keyword {keyword.Name} has more than one argument")
-            : wrong is not null ? throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{wrong}'")
-            : line.Arguments;
+        if (line.Arguments.Count == 0)
+        {
+            throw new FormatException($"the keyword {keyword.Name} has no argument");
+        }
+
+        if (line.Arguments.Count > 1 && !keyword.TakesSeveral)
+        {
+            throw new FormatException($"the keyword {keyword.Name} has more than one argument");
+        }
+
+        if (line.Arguments.FirstOrDefault(argument => !keyword.IsValid(argument)) is { } invalid)
+        {
+            throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{invalid}'");
+        }
+
+        return line.Arguments;
     }
 
     private void Include(SshConfigLine line, SshConfigValue value, int depth, SshConfigBlock block)

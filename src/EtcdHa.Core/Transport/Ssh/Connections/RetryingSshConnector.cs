@@ -39,7 +39,8 @@ internal sealed class RetryingSshConnector(
             catch (EtcdSshException e)
                 when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
             {
-                TimeSpan pause = WithJitter(RateLimitDelays[shutOut++]);
+                TimeSpan pause = WithJitter(RateLimitDelays[shutOut]);
+                shutOut++;
                 log?.Warning($"{e.Message} Trying again in {pause.TotalSeconds:0} seconds.");
                 await (wait ?? Task.Delay)(pause, cancellationToken);
             }

@@ -14,7 +14,8 @@ internal sealed class SshConnectionLeases
         lock (_lock)
         {
             _count++;
-            return new SshConnectionLease(_pool ??= new SshConnectionPool(), Return);
+            _pool ??= new SshConnectionPool();
+            return new SshConnectionLease(_pool, Return);
         }
     }
 
@@ -23,9 +24,11 @@ internal sealed class SshConnectionLeases
         SshConnectionPool? ended = null;
         lock (_lock)
         {
-            if (--_count == 0)
+            _count--;
+            if (_count == 0)
             {
-                (ended, _pool) = (_pool, null);
+                ended = _pool;
+                _pool = null;
             }
         }
 

@@ -100,7 +100,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         {
             connection.Users--;
             connection.IsRetired |= retire;
-            if (connection.Users > 0 || (keepsIdle && connection.IsUsable) || !_connections.Remove(connection))
+            bool isKept = connection.Users > 0 || (keepsIdle && connection.IsUsable);
+            if (isKept || !_connections.Remove(connection))
             {
                 return;
             }
@@ -117,7 +118,11 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         private readonly SshConnectionPool _pool;
         private readonly ISshConnector _opener;
 
-        public Connector(SshConnectionPool pool, Func<ISshConnector, ISshConnector> opener) => (_pool, _opener) = (pool, opener(this));
+        public Connector(SshConnectionPool pool, Func<ISshConnector, ISshConnector> opener)
+        {
+            _pool = pool;
+            _opener = opener(this);
+        }
 
         public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken) =>
             _pool.ConnectAsync(_opener, target, cancellationToken);

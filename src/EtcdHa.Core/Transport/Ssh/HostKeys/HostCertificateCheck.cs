@@ -43,16 +43,19 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     {
         string name = target.KnownHostsName.WithoutPort ?? target.KnownHostsName.Text;
         int side = certificate.CompareTo(clock.GetUtcNow());
-        return certificate.Kind != SshCertificateKind.Host ? "the certificate is a user certificate, not a host certificate"
-            : side < 0 ? $"the certificate is not valid before {SshCertificate.Time(certificate.ValidAfter)}"
-            : side > 0 ? $"the certificate expired at {SshCertificate.Time(certificate.ValidBefore)}"
-            : certificate.Principals.Count == 0 ? "the certificate lists no host names"
-            : !certificate.Principals.Any(principal => SshPattern.Matches(principal, name))
-                ? $"the certificate is for {SshErrors.Sanitize(string.Join(", ", certificate.Principals))}, not for {name}"
-            : certificate.CriticalOptions is [var option, ..]
-                ? $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate"
-            : !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                ? $"the certificate's signature algorithm, {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, is not allowed"
-            : null;
+        return certificate switch
+        {
+            { Kind: not SshCertificateKind.Host } => "the certificate is a user certificate, not a host certificate",
+            _ when side < 0 => $"the certificate is not valid before {SshCertificate.Time(certificate.ValidAfter)}",
+            _ when side > 0 => $"the certificate expired at {SshCertificate.Time(certificate.ValidBefore)}",
+            { Principals.Count: 0 } => "the certificate lists no host names",
+            _ when !certificate.Principals.Any(principal => SshPattern.Matches(principal, name))
+                => $"the certificate is for {SshErrors.Sanitize(string.Join(", ", certificate.Principals))}, not for {name}",
+            { CriticalOptions: [var option, ..] }
+                => $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate",
+            _ when !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
+                => $"the certificate's signature algorithm, {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, is not allowed",
+            _ => null,
+        };
     }
 }

@@ -105,9 +105,12 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
         if (target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked)
         {
-            verdict = key.Fingerprint == target.HostKeyFingerprint ? verdict with { Status = HostKeyStatus.Trusted }
-                : throw Error(
-                    EtcdError.SshHostKeyPinMismatch, target.ToString(), key.Type, key.Fingerprint, target.HostKeyFingerprint ?? "");
+            if (key.Fingerprint != target.HostKeyFingerprint)
+            {
+                throw Error(EtcdError.SshHostKeyPinMismatch, target.ToString(), key.Type, key.Fingerprint, target.HostKeyFingerprint ?? "");
+            }
+
+            verdict = verdict with { Status = HostKeyStatus.Trusted };
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
@@ -118,7 +121,11 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
             }
 
             // As in OpenSSH, the key is refused if the host's name cannot be written to known_hosts.
-            string file = target.KnownHostsFiles is [var first, ..] && target.KnownHostsName.IsRecordable ? first : throw Unknown(key);
+            if (target.KnownHostsFiles is not [var file, ..] || !target.KnownHostsName.IsRecordable)
+            {
+                throw Unknown(key);
+            }
+
             verdict = KnownHostsStore.Append(file, target.KnownHostsName, key, target.HashKnownHosts);
         }
 

@@ -76,31 +76,45 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
         }
 
         int end = text.IndexOf(' ', StringComparison.Ordinal);
-        end = end < 0 ? text.IndexOf('\t', StringComparison.Ordinal) : end;
+        if (end < 0)
+        {
+            end = text.IndexOf('\t', StringComparison.Ordinal);
+        }
+
         string marker = end < 0 ? "" : text[..end];
         text = text[marker.Length..].TrimStart(Blank);
-        return text.StartsWith('@') ? null
-            : marker == "@cert-authority" ? KnownHostsMarker.CertificateAuthority
-            : marker == "@revoked" ? KnownHostsMarker.Revoked
-            : null;
+        return marker switch
+        {
+            _ when text.StartsWith('@') => null,
+            "@cert-authority" => KnownHostsMarker.CertificateAuthority,
+            "@revoked" => KnownHostsMarker.Revoked,
+            _ => null,
+        };
     }
 
     // The field rarely holds a certificate. A @revoked line then revokes the certificate's key. Any other line yields the whole
     // certificate, which matches no host key, so the key is reported as changed.
-    private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
-        SshHostKey.FromText(type, base64) is { } key ? key
-        : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type
-            ? null
-        : marker == KnownHostsMarker.Revoked ? certificate.Key
-        : SshHostKey.FromBlob(blob);
+    private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64)
+    {
+        if (SshHostKey.FromText(type, base64) is { } key)
+        {
+            return key;
+        }
+
+        if (SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type)
+        {
+            return null;
+        }
+
+        return marker == KnownHostsMarker.Revoked ? certificate.Key : SshHostKey.FromBlob(blob);
+    }
 
     private bool MatchesHash(string name)
     {
         string[] parts = Hosts.StartsWith(HashPrefix, StringComparison.Ordinal) ? Hosts[HashPrefix.Length..].Split('|') : [];
         byte[] salt = new byte[HMACSHA1.HashSizeInBytes];
-        return parts.Length == 2
-            && Convert.TryFromBase64String(parts[0], salt, out int length) && length == salt.Length
-            && Hash(name, salt) == Hosts;
+        bool hasSalt = parts.Length == 2 && Convert.TryFromBase64String(parts[0], salt, out int length) && length == salt.Length;
+        return hasSalt && Hash(name, salt) == Hosts;
     }
 
     private static string Hash(string name, byte[] salt)

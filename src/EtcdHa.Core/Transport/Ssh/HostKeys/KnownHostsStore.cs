@@ -76,9 +76,12 @@ internal static class KnownHostsStore
         {
             // OpenSSH cannot read UTF-16 either. Without this error, the user would be told to add a key that is already in the file.
             string text = ReadFile(path);
-            return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
-                ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path }
-                : KnownHostsFile.Parse(path, text is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : text);
+            if (text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..])
+            {
+                throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path };
+            }
+
+            return KnownHostsFile.Parse(path, text is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : text);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -96,10 +99,17 @@ internal static class KnownHostsStore
         {
             string text = ReadFile(path);
             KnownHostsFile file = KnownHostsFile.ParseRevoked(path, text, out int badLine);
-            return text.StartsWith(KrlMagic, StringComparison.Ordinal)
-                ? throw Unusable(null, "the file is a key revocation list (KRL) from 'ssh-keygen -k'")
-                : badLine > 0 ? throw Unusable(null, FormattableString.Invariant($"line {badLine} is not a public key"))
-                : file;
+            if (text.StartsWith(KrlMagic, StringComparison.Ordinal))
+            {
+                throw Unusable(null, "the file is a key revocation list (KRL) from 'ssh-keygen -k'");
+            }
+
+            if (badLine > 0)
+            {
+                throw Unusable(null, FormattableString.Invariant($"line {badLine} is not a public key"));
+            }
+
+            return file;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -127,9 +137,18 @@ internal static class KnownHostsStore
 
     private static void CreateFolder(string? folder)
     {
-        if (folder is not null && !Directory.Exists(folder))
+        if (folder is null || Directory.Exists(folder))
         {
-            _ = OperatingSystem.IsWindows() ? Directory.CreateDirectory(folder) : Directory.CreateDirectory(folder, PrivateFolder);
+            return;
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            Directory.CreateDirectory(folder);
+        }
+        else
+        {
+            Directory.CreateDirectory(folder, PrivateFolder);
         }
     }
 

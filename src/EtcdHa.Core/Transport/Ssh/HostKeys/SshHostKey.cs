@@ -10,7 +10,11 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
 
     private readonly byte[] _blob;
 
-    private SshHostKey(string type, byte[] blob) => (Type, _blob) = (type, blob);
+    private SshHostKey(string type, byte[] blob)
+    {
+        Type = type;
+        _blob = blob;
+    }
 
     /// <summary>The key type, such as <c>ssh-ed25519</c>. An RSA key is <c>ssh-rsa</c> regardless of the signature hash.</summary>
     public string Type { get; }
@@ -32,13 +36,16 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
     /// <c>ssh-rsa</c>.</param>
     /// <param name="base64">The key in padded base64. Whitespace, such as a trailing carriage return, is ignored.</param>
     /// <returns>The host key; null if the key is not valid base64, is corrupt, or is not of the given type.</returns>
-    public static SshHostKey? FromText(string type, string base64) =>
-        BlobOf(base64) is { } blob
-        && FromBlob(blob) is { } key
-        && key.Type == (type.StartsWith("rsa-sha2-", StringComparison.Ordinal) ? SshAlgorithms.RsaKey : type)
-        && SshKeyFormat.IsPlainKey(blob)
-            ? key
-            : null;
+    public static SshHostKey? FromText(string type, string base64)
+    {
+        if (BlobOf(base64) is not { } blob || FromBlob(blob) is not { } key)
+        {
+            return null;
+        }
+
+        string keyType = type.StartsWith("rsa-sha2-", StringComparison.Ordinal) ? SshAlgorithms.RsaKey : type;
+        return key.Type == keyType && SshKeyFormat.IsPlainKey(blob) ? key : null;
+    }
 
     /// <param name="base64">Padded base64. Whitespace is ignored.</param>
     /// <returns>The decoded bytes; null if the text is not valid base64.</returns>

@@ -75,15 +75,15 @@ internal static class SshHostKeyScanner
 
         // A scanned key is Changed only if known_hosts lists another key of the same type. Keys of other types leave it Unknown.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
-        EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
-            ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown
-            : verdict.Status switch
-            {
-                HostKeyStatus.Trusted => EtcdSshHostKeyStatus.Known,
-                HostKeyStatus.Revoked => EtcdSshHostKeyStatus.Revoked,
-                HostKeyStatus.Changed when concernsKey => EtcdSshHostKeyStatus.Changed,
-                _ => EtcdSshHostKeyStatus.Unknown,
-            };
+        bool isPinned = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned;
+        EtcdSshHostKeyStatus status = verdict.Status switch
+        {
+            HostKeyStatus.Revoked => EtcdSshHostKeyStatus.Revoked,
+            _ when isPinned => key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown,
+            HostKeyStatus.Trusted => EtcdSshHostKeyStatus.Known,
+            HostKeyStatus.Changed when concernsKey => EtcdSshHostKeyStatus.Changed,
+            _ => EtcdSshHostKeyStatus.Unknown,
+        };
         return new EtcdSshHostKey
         {
             HostName = target.HostName,

@@ -46,14 +46,22 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
     public bool TryReadUInt32(out uint value)
     {
         bool read = BinaryPrimitives.TryReadUInt32BigEndian(_rest, out value);
-        _rest = read ? _rest[sizeof(uint)..] : _rest;
+        if (read)
+        {
+            _rest = _rest[sizeof(uint)..];
+        }
+
         return read;
     }
 
     public bool TryReadUInt64(out ulong value)
     {
         bool read = BinaryPrimitives.TryReadUInt64BigEndian(_rest, out value);
-        _rest = read ? _rest[sizeof(ulong)..] : _rest;
+        if (read)
+        {
+            _rest = _rest[sizeof(ulong)..];
+        }
+
         return read;
     }
 }

@@ -74,7 +74,8 @@ internal sealed class UnknownHostKeys(ISshConnector connector, Func<string, Task
             // A key that the operator has declined is not offered again.
             if (!_batches.TryGetValue(offer, out Batch? batch))
             {
-                batch = _open ??= new(DecideAsync);
+                _open ??= new(DecideAsync);
+                batch = _open;
                 batch.Offers.Add(offer);
                 _batches[offer] = batch;
             }

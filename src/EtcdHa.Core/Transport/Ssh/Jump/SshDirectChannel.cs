@@ -110,9 +110,17 @@ internal sealed class SshDirectChannel : Stream
     /// </summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
-        for (int sent = 0, size; sent < count && (size = TakeWindow(count - sent)) > 0; sent += size)
+        int sent = 0;
+        while (sent < count)
         {
+            int size = TakeWindow(count - sent);
+            if (size <= 0)
+            {
+                return;
+            }
+
             Send(new ChannelDataMessage(_peer, buffer, offset + sent, size));
+            sent += size;
         }
     }
 

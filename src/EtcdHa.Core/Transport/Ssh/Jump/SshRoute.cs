@@ -23,7 +23,8 @@ internal sealed class SshRoute : IAsyncDisposable
     /// <param name="hop">The connection to the last jump host. Disposing of the route releases it.</param>
     public SshRoute(ISshTransport hop, Stream host)
     {
-        (_hop, _host) = (hop, host);
+        _hop = hop;
+        _host = host;
         _carrying = RelayAsync();
     }
 
@@ -31,7 +32,9 @@ internal sealed class SshRoute : IAsyncDisposable
 
     public static ConnectionInfo Connect(ResolvedSshTarget target, SshRoute? route, params AuthenticationMethod[] authentication)
     {
-        (string host, int port, string user) = (target.HostName, target.Port, target.UserName);
+        string host = target.HostName;
+        int port = target.Port;
+        string user = target.UserName;
         ConnectionInfo connection = route?.Proxy is { } proxy
             ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", proxy.Port, LoopbackProxy.UserName, proxy.Password, authentication)
             : new(host, port, user, authentication);

@@ -82,11 +82,21 @@ internal static class SshAgentMessages
             : throw new FormatException($"the ssh-agent did not sign with the requested algorithm, {algorithm}");
     }
 
-    private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> answer, byte type) =>
-        answer.IsEmpty ? throw new FormatException("the ssh-agent's response is empty")
-        : answer[0] == type ? answer[1..]
-        : answer[0] == Failure ? throw new FormatException("the ssh-agent refused the request")
-        : throw new FormatException("the response is not a valid ssh-agent message");
+    private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> answer, byte type)
+    {
+        if (answer.IsEmpty)
+        {
+            throw new FormatException("the ssh-agent's response is empty");
+        }
+
+        if (answer[0] != type)
+        {
+            throw new FormatException(
+                answer[0] == Failure ? "the ssh-agent refused the request" : "the response is not a valid ssh-agent message");
+        }
+
+        return answer[1..];
+    }
 
     // A key's comment is untrusted text.
     private static string Comment(ReadOnlySpan<byte> bytes) =>

@@ -80,14 +80,16 @@ internal sealed class SshCandidates
         SshAgentIdentity? inAgent = held.FirstOrDefault(identity => identity.Certificate is null && identity.Key.Equals(certificate.Key));
         SshIdentityFile? file = files.FirstOrDefault(candidate => candidate.Problem is null && certificate.Key.Equals(candidate.PublicKey));
         int side = certificate.CompareTo(now);
-        (EtcdError Id, string[] Arguments)? refusal = certificate.Kind != SshCertificateKind.User
-            ? (EtcdError.SshCertificateTypeMismatch, [])
-            : side != 0
-                ? (side < 0 ? EtcdError.SshCertificateNotYetValid : EtcdError.SshCertificateExpired,
-                    [SshCertificate.Time(certificate.ValidAfter), SshCertificate.Time(certificate.ValidBefore)])
-            : inAgent is null && file is null
-            ? (EtcdError.SshCertificateKeyNotFound, [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"])
-            : null;
+        string[] Validity() => [SshCertificate.Time(certificate.ValidAfter), SshCertificate.Time(certificate.ValidBefore)];
+        (EtcdError Id, string[] Arguments)? refusal = certificate.Kind switch
+        {
+            not SshCertificateKind.User => (EtcdError.SshCertificateTypeMismatch, []),
+            _ when side < 0 => (EtcdError.SshCertificateNotYetValid, Validity()),
+            _ when side > 0 => (EtcdError.SshCertificateExpired, Validity()),
+            _ when inAgent is null && file is null
+                => (EtcdError.SshCertificateKeyNotFound, [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"]),
+            _ => null,
+        };
         if (refusal is var (id, arguments))
         {
             _skipped.Add(new EtcdSshAuthenticationException(id, [path, .. arguments]) { Subject = path });
@@ -102,8 +104,10 @@ internal sealed class SshCandidates
 
     private void Add(SshHostKey key, SshCertificate? certificate, SshSigner signer, string source)
     {
-        if (!_candidates.Exists(known => known.Key.Equals(key) && (known.Certificate is null) == (certificate is null)
-            && (certificate is null || known.Certificate!.Blob.Span.SequenceEqual(certificate.Blob.Span))))
+        bool IsSameCertificate(SshCertificate? other)
+            => certificate is null ? other is null : other is not null && other.Blob.Span.SequenceEqual(certificate.Blob.Span);
+
+        if (!_candidates.Exists(known => known.Key.Equals(key) && IsSameCertificate(known.Certificate)))
         {
             _candidates.Add(new SshCandidate(key, certificate, signer, source));
         }

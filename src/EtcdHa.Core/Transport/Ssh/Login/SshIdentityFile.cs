@@ -10,7 +10,11 @@ internal sealed class SshIdentityFile
     private readonly PrivateKeyFile? _key;
 
     /// <summary>A file whose private key has not been loaded.</summary>
-    public SshIdentityFile(string path, SshHostKey? publicKey) => (Path, PublicKey) = (path, publicKey);
+    public SshIdentityFile(string path, SshHostKey? publicKey)
+    {
+        Path = path;
+        PublicKey = publicKey;
+    }
 
     public SshIdentityFile(string path, PrivateKeyFile key)
         : this(path, SshHostKey.FromBlob(key.HostKeyAlgorithms.First(algorithm => !SshCertificate.IsCertificate(algorithm.Name)).Data))

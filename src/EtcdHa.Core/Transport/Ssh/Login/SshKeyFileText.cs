@@ -17,17 +17,22 @@ internal static class SshKeyFileText
     {
         string start = Encoding.ASCII.GetString(content[..Math.Min(content.Length, 128)]).TrimStart();
         string type = start.Split([' ', '\t', '\n'], 2)[0];
-        return start.StartsWith("PuTTY-User-Key-File", StringComparison.Ordinal) ? EtcdError.SshIdentityFilePutty
-            : start.StartsWith("---- BEGIN SSH2 ", StringComparison.Ordinal) ? EtcdError.SshIdentityFileSsh2
-            : start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) ? EtcdError.SshIdentityFileDsa
-            : SshCertificate.IsCertificate(type) ? EtcdError.SshIdentityFileCertificate
-            : PublicKey(content) is not null ? EtcdError.SshIdentityFilePublic
-            : OpenSshPublicKey(content)?.Type switch
-            {
-                { } sk when sk.StartsWith("sk-", StringComparison.Ordinal) => EtcdError.SshIdentityFileHardware,
-                "ssh-dss" => EtcdError.SshIdentityFileDsa,
-                _ => null,
-            };
+        return start switch
+        {
+            _ when start.StartsWith("PuTTY-User-Key-File", StringComparison.Ordinal) => EtcdError.SshIdentityFilePutty,
+            _ when start.StartsWith("---- BEGIN SSH2 ", StringComparison.Ordinal) => EtcdError.SshIdentityFileSsh2,
+            _ when start.StartsWith("-----BEGIN DSA PRIVATE KEY", StringComparison.Ordinal) => EtcdError.SshIdentityFileDsa,
+            _ when SshCertificate.IsCertificate(type) => EtcdError.SshIdentityFileCertificate,
+            _ when PublicKey(content) is not null => EtcdError.SshIdentityFilePublic,
+            _ => KeyTypeRefusal(OpenSshPublicKey(content)?.Type),
+        };
+
+        static EtcdError? KeyTypeRefusal(string? keyType) => keyType switch
+        {
+            not null when keyType.StartsWith("sk-", StringComparison.Ordinal) => EtcdError.SshIdentityFileHardware,
+            "ssh-dss" => EtcdError.SshIdentityFileDsa,
+            _ => null,
+        };
     }
 
     /// <summary>Whether a file is an encrypted PKCS#8 key, which SSH.NET cannot distinguish from a corrupt key.</summary>
@@ -55,13 +60,12 @@ internal static class SshKeyFileText
                 return null;
             }
 
-            // The cipher name, the key derivation function, its options and the number of keys precede the first public key.
             SshWireReader reader = new(bytes[OpenSshMagic.Length..]);
-            return reader.TryReadString(out _) && reader.TryReadString(out _) && reader.TryReadString(out _)
-                && reader.TryReadUInt32(out uint count) && count == 1
-                && reader.TryReadString(out ReadOnlySpan<byte> blob)
-                    ? SshHostKey.FromBlob(blob)
-                    : null;
+
+            // The cipher name, the key derivation function and its options precede the number of keys.
+            bool hasHeader = reader.TryReadString(out _) && reader.TryReadString(out _) && reader.TryReadString(out _);
+            bool hasOneKey = hasHeader && reader.TryReadUInt32(out uint count) && count == 1;
+            return hasOneKey && reader.TryReadString(out ReadOnlySpan<byte> blob) ? SshHostKey.FromBlob(blob) : null;
         }
         finally
         {

@@ -117,8 +117,8 @@ internal static class SshKeyFiles
 
             // Like ssh, reject a private key file that other users can access. Read the permissions from the open file handle. A file that
             // holds only a public key may have any permissions.
-            if (isPrivate && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Others) != 0
-                && SshKeyFileText.PublicKey(content) is null)
+            bool isTooOpen = isPrivate && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Others) != 0;
+            if (isTooOpen && SshKeyFileText.PublicKey(content) is null)
             {
                 Array.Clear(content);
                 throw Error(EtcdError.SshIdentityFilePermissionsTooOpen, path);

@@ -19,11 +19,18 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
         UseAsync(path, passphrase, file =>
         {
             file ??= SshKeyFiles.Read(path);
-            return Task.FromResult(
-                !file.IsEncrypted || file.Problem is not null || file.CanSign ? file
-                : passphrase is not null ? SshKeyFiles.Decrypt(path, passphrase)
-                : prompt is null ? Refused(file)
-                : file);
+            bool isLocked = file.IsEncrypted && file.Problem is null && !file.CanSign;
+            if (!isLocked)
+            {
+                return Task.FromResult(file);
+            }
+
+            if (passphrase is not null)
+            {
+                return Task.FromResult(SshKeyFiles.Decrypt(path, passphrase));
+            }
+
+            return Task.FromResult(prompt is null ? Refused(file) : file);
         }, cancellationToken);
 
     /// <summary>Prompts for the passphrase and decrypts the key. Later calls for the same file do not prompt again.</summary>
@@ -64,7 +71,9 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
         await entry.Turn.WaitAsync(cancellationToken);
         try
         {
-            return entry.File = await change(entry.File);
+            SshIdentityFile file = await change(entry.File);
+            entry.File = file;
+            return file;
         }
         finally
         {

@@ -23,9 +23,8 @@ internal sealed class SshLogin : IDisposable
         _publicKey = _keys.Length > 0 ? new PrivateKeyAuthenticationMethod(target.UserName, _keys) : null;
         _password = target.Password is null ? null : new SshPasswordLogin(target, target.Password);
         _nothing = _publicKey is null && _password is null ? new NoneAuthenticationMethod(target.UserName) : null;
-        Methods = _nothing is null
-            ? [.. _publicKey is null ? [] : (AuthenticationMethod[])[_publicKey], .. _password?.Methods ?? []]
-            : [_nothing];
+        AuthenticationMethod?[] methods = [_publicKey, .. _password?.Methods ?? [], _nothing];
+        Methods = [.. methods.OfType<AuthenticationMethod>()];
     }
 
     /// <summary>

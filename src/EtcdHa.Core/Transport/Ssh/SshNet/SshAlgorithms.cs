@@ -69,12 +69,18 @@ internal static class SshAlgorithms
     /// After a failed negotiation, lists what the client offered in the category that the error names, such as key exchange.
     /// </summary>
     /// <param name="message">SSH.NET's error message, such as <c>No matching host key algorithm (server offers …)</c>.</param>
-    public static string Offered(ConnectionInfo connection, string message) => string.Join(",",
-        message.Contains("key exchange", StringComparison.OrdinalIgnoreCase) ? connection.KeyExchangeAlgorithms.Keys
-        : message.Contains("encryption", StringComparison.OrdinalIgnoreCase) ? connection.Encryptions.Keys
-        : message.Contains("MAC", StringComparison.Ordinal) ? connection.HmacAlgorithms.Keys
-        : message.Contains("compression", StringComparison.OrdinalIgnoreCase) ? connection.CompressionAlgorithms.Keys
-        : connection.HostKeyAlgorithms.Keys);
+    public static string Offered(ConnectionInfo connection, string message)
+    {
+        IEnumerable<string> names = message switch
+        {
+            _ when message.Contains("key exchange", StringComparison.OrdinalIgnoreCase) => connection.KeyExchangeAlgorithms.Keys,
+            _ when message.Contains("encryption", StringComparison.OrdinalIgnoreCase) => connection.Encryptions.Keys,
+            _ when message.Contains("MAC", StringComparison.Ordinal) => connection.HmacAlgorithms.Keys,
+            _ when message.Contains("compression", StringComparison.OrdinalIgnoreCase) => connection.CompressionAlgorithms.Keys,
+            _ => connection.HostKeyAlgorithms.Keys,
+        };
+        return string.Join(",", names);
+    }
 
     private static IEnumerable<string> Named(ConnectionInfo connection, Func<string, bool> isMeant) =>
         Current(connection).Where(part => part.Name is { } name && isMeant(name)).Select(part => $"{part.Use} {part.Name}").Distinct();

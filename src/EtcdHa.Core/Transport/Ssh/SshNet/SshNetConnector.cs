@@ -123,7 +123,8 @@ internal sealed class SshNetConnector : ISshConnector
 
         public Attempt(ResolvedSshTarget target, SshLogin login, KnownHosts knownHosts, SshRoute? route)
         {
-            (_login, _route) = (login, route);
+            _login = login;
+            _route = route;
             Verifier = new HostKeyVerifier(target, knownHosts, TimeProvider.System);
             Connection = SshRoute.Connect(target, route, login.Methods);
             Connection.ChannelCloseTimeout = ChannelCloseTimeout;

@@ -13,9 +13,16 @@ internal sealed class SshJumpPath(params string[] hosts)
     public SshJumpPath Append(ResolvedSshTarget target, object subject)
     {
         string host = target.ToString();
-        return hosts.Contains(host) ? throw new EtcdTopologyException(EtcdError.SshJumpHostLoop, host, hosts[0]) { Subject = subject }
-            : hosts.Length > MaximumHosts
-                ? throw new EtcdTopologyException(EtcdError.SshJumpHostsTooMany, hosts[0], MaximumHosts) { Subject = subject }
-            : new SshJumpPath([.. hosts, host]);
+        if (hosts.Contains(host))
+        {
+            throw new EtcdTopologyException(EtcdError.SshJumpHostLoop, host, hosts[0]) { Subject = subject };
+        }
+
+        if (hosts.Length > MaximumHosts)
+        {
+            throw new EtcdTopologyException(EtcdError.SshJumpHostsTooMany, hosts[0], MaximumHosts) { Subject = subject };
+        }
+
+        return new SshJumpPath([.. hosts, host]);
     }
 }

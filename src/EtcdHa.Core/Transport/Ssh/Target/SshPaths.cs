@@ -47,11 +47,14 @@ internal sealed class SshPaths(SshEnvironment environment)
     public string? Agent(string? named, SshConfigDefaults config)
     {
         string? agent = named ?? config.IdentityAgent;
-        return agent is null ? Variable(AgentVariable) ?? environment.DefaultAgent
-            : agent.Equals("none", StringComparison.OrdinalIgnoreCase) ? null
-            : agent == AgentVariable ? Variable(AgentVariable)
-            : agent.StartsWith('$') ? Variable(agent[1..].Trim('{', '}'))
-            : Expand(agent);
+        return agent switch
+        {
+            null => Variable(AgentVariable) ?? environment.DefaultAgent,
+            _ when agent.Equals("none", StringComparison.OrdinalIgnoreCase) => null,
+            AgentVariable => Variable(AgentVariable),
+            ['$', ..] => Variable(agent[1..].Trim('{', '}')),
+            _ => Expand(agent),
+        };
     }
 
     /// <summary>Returns the absolute path of a file that is named in the SSH settings.</summary>
