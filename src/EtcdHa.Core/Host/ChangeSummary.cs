@@ -6,9 +6,11 @@ internal static class ChangeSummary
     public static EtcdChange Of(IEnumerable<EtcdStepResult> steps)
     {
         EtcdChange[] done = [.. steps.Select(s => s.Change).Where(c => c != EtcdChange.Unchanged).Distinct()];
-        return done.Length == 0 ? EtcdChange.Unchanged
-            : done.Contains(EtcdChange.Updated) ? EtcdChange.Updated
-            : done.Contains(EtcdChange.Created) ? EtcdChange.Created
-            : done[0];
+        if (done.Contains(EtcdChange.Updated))
+        {
+            return EtcdChange.Updated;
+        }
+
+        return done.Contains(EtcdChange.Created) ? EtcdChange.Created : done.FirstOrDefault(EtcdChange.Unchanged);
     }
 }

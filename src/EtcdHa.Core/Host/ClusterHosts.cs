@@ -66,9 +66,14 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Throws if the host belongs to another cluster, or if its inspection has failed (<see cref="Remember"/>).</summary>
     public void ThrowIfUnusable(EtcdMember member)
     {
-        if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
+        if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error))
         {
             throw error;
+        }
+
+        if (Guard?.RefusalOf(NameOf(member)) is { } refusal)
+        {
+            throw refusal;
         }
     }
 
@@ -108,7 +113,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         limit.CancelAfter(time);
         try
         {
-            return await (await OpenAsync(member, limit.Token)).QueryAsync(query, limit.Token);
+            HostSession session = await OpenAsync(member, limit.Token);
+            return await session.QueryAsync(query, limit.Token);
         }
         catch (Exception e) when (e is EtcdHaException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {

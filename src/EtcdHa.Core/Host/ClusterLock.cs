@@ -17,7 +17,10 @@ internal static class ClusterLock
         {
             await Task.WhenAll(members.Take(1).Select(LockAsync));
             await Task.WhenAll(members.Skip(1).Select(LockAsync));
-            await (hosts.Guard?.LockedAsync(cancellationToken) ?? Task.CompletedTask);
+            if (hosts.Guard is { } guard)
+            {
+                await guard.LockedAsync(cancellationToken);
+            }
         }
         catch
         {
@@ -49,9 +52,9 @@ internal static class ClusterLock
                 return null;
             }
         }));
-        EtcdMember[] there = [.. reached.OfType<EtcdMember>()];
-        await AcquireAsync(hosts, there, cancellationToken);
-        return there.Length;
+        EtcdMember[] reachable = [.. reached.OfType<EtcdMember>()];
+        await AcquireAsync(hosts, reachable, cancellationToken);
+        return reachable.Length;
     }
 
     /// <summary>Skips unreachable hosts.</summary>

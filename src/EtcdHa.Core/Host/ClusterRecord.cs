@@ -50,10 +50,17 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
 
     /// <summary>Parses the text of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static ClusterRecord? Parse(string? text)
-        => text?.Trim().Split(' ') is [var id, var uid, var number, .. var flags] && EtcdIds.IsHex(id) && ClusterUid.Parse(uid) is not null
-            && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long revision)
+    {
+        if (text?.Trim().Split(' ') is not [var id, var uid, var number, .. var flags])
+        {
+            return null;
+        }
+
+        bool hasValidIds = EtcdIds.IsHex(id) && ClusterUid.Parse(uid) is not null;
+        return hasValidIds && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long revision)
             ? new(id, uid, revision) { IsRevisionReset = flags is [Reset] }
             : null;
+    }
 
     public override string ToString() => $"{ClusterId} {Line}";
 }

@@ -92,7 +92,8 @@ internal static partial class EtcdLog
     public static HostQuery<bool> DamageQuery(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-        HostQuery<string> all = Query(topology, member), recent = Query(topology, member, Recent);
+        HostQuery<string> all = Query(topology, member);
+        HostQuery<string> recent = Query(topology, member, Recent);
         return new("", answer => answer.Of(etcd) is { MayRun: true } host && ReportsDamage(answer.Of(host.HasExited ? all : recent)))
         {
             Needs = [etcd, all],
@@ -100,10 +101,7 @@ internal static partial class EtcdLog
     }
 
     /// <summary>Returns the lines written at or after the given time, according to the container runtime's timestamps.</summary>
-    public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line
-        => DateTimeOffset.TryParse(
-            Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
-            out DateTimeOffset written) && written >= time);
+    public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line => TimeOf(line) >= time);
 
     /// <summary>
     /// Returns at most two messages that explain why etcd exited or is failing, joined by <c>"; "</c>; empty if there is none.
@@ -114,10 +112,18 @@ internal static partial class EtcdLog
     {
         (Level Level, string Text)[] messages = [.. WholeLines(lines).Select(Parse).Where(l => l.Text.Length > 0)];
         Level worst = messages.Length == 0 ? Level.Other : messages.Max(l => l.Level);
+        if (worst != Level.Other)
+        {
+            return RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), MaximumLines);
+        }
+
+        if (isRunning)
+        {
+            return "";
+        }
+
         string? flagError = messages.Select(l => l.Text).FirstOrDefault(text => FlagError().IsMatch(text));
-        return worst == Level.Other && isRunning ? ""
-            : worst == Level.Other && flagError is not null ? flagError
-            : RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), worst == Level.Other ? 1 : MaximumLines);
+        return flagError ?? RemoteText.LastDistinct(messages.Select(l => l.Text), 1);
     }
 
     /// <summary>Whether messages from <see cref="LastErrors"/> say that the member's data is lost or unusable.</summary>
@@ -144,6 +150,12 @@ internal static partial class EtcdLog
         yield return text;
     }
 
+    private static DateTimeOffset? TimeOf(string line)
+    {
+        string? text = Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time");
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset written) ? written : null;
+    }
+
     private static string Unwrap(string line)
         => Cri().Match(line) is { Success: true } cri ? line[cri.Length..]
             : Json(line) is { } docker && docker.TryGetValue("log", out string? text) ? text.TrimEnd('\n')
@@ -153,8 +165,13 @@ internal static partial class EtcdLog
     {
         if (Json(line) is { } zap && zap.TryGetValue("level", out string? level) && zap.TryGetValue("msg", out string? message))
         {
-            return (level is "fatal" or "panic" or "dpanic" ? Level.Fatal : level is "error" ? Level.Error : Level.Other,
-                zap.TryGetValue("error", out string? error) ? $"{message}: {error}" : message);
+            Level severity = level switch
+            {
+                "fatal" or "panic" or "dpanic" => Level.Fatal,
+                "error" => Level.Error,
+                _ => Level.Other,
+            };
+            return (severity, zap.TryGetValue("error", out string? error) ? $"{message}: {error}" : message);
         }
 
         Match capnslog = Capnslog().Match(line);

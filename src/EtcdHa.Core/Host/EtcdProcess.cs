@@ -73,8 +73,10 @@ internal sealed record EtcdProcess(
     /// Whether the process uses the member's data directory or ports, whatever its --name. Changing the member's manifest would stop it.
     /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
-        => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
-            || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
+    {
+        bool usesData = HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory);
+        return usesData || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
+    }
 
     /// <summary>Also compares the start time and the container, because process IDs are reused.</summary>
     public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);

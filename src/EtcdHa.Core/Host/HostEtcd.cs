@@ -73,18 +73,42 @@ internal sealed record HostEtcd(
     /// Whether etcd will use <c>--force-new-cluster</c> at its next start. If the manifest does not list the flags, for example because a
     /// script starts etcd, the running process decides.
     /// </summary>
-    public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
-        && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));
+    public bool ForcesNewCluster
+    {
+        get
+        {
+            if (Pod is not { } pod || NextStart is not { } next)
+            {
+                return false;
+            }
+
+            bool isConfigured = pod.ForcesNewCluster || next.ForcesNewCluster;
+            return isConfigured || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster));
+        }
+    }
 
     /// <summary>The etcd version in the manifest, also if the member is stopped; null if unknown.</summary>
     public Version? ManifestVersion => Parsed.Version;
 
     /// <summary>The running etcd's database quota, in bytes; null if etcd is not running. A negative flag disables the quota.</summary>
-    public long? Quota => Own is not [{ } etcd] ? null
-        : !long.TryParse(etcd.Settings[EtcdQuota.Flag], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long quota)
-            || quota == 0 ? EtcdQuota.Default
-        : quota < 0 ? long.MaxValue
-        : quota;
+    public long? Quota
+    {
+        get
+        {
+            if (Own is not [{ } etcd])
+            {
+                return null;
+            }
+
+            string? text = etcd.Settings[EtcdQuota.Flag];
+            if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long quota) || quota == 0)
+            {
+                return EtcdQuota.Default;
+            }
+
+            return quota < 0 ? long.MaxValue : quota;
+        }
+    }
 
     private ObservedPod? Pod => Parsed.Pod;
 

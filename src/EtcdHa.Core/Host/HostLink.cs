@@ -51,7 +51,8 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
                 throw;
             }
 
-            (_transport, _shell) = (transport, shell);
+            _transport = transport;
+            _shell = shell;
             return shell;
         }
         finally

@@ -134,16 +134,25 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
     /// <summary>Does nothing if the session holds no lock or the host is unreachable.</summary>
-    public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
+    public async Task ReleaseLockAsync()
+    {
+        if (_lock is not null)
+        {
+            await _lock.ReleaseAsync();
+        }
+    }
 
     /// <summary>
     /// If the latest inspection found an interrupted command, warns about it and removes its temporary files. Needed only by a command that
     /// has nothing to change on the host, because a change does this cleanup itself.
     /// </summary>
-    public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
-        => _lock is not null && _openRun is { Length: > 0 }
-            ? _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken)
-            : Task.CompletedTask;
+    public async Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
+    {
+        if (_lock is not null && _openRun is { Length: > 0 })
+        {
+            await _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken);
+        }
+    }
 
     /// <summary>Runs a script that changes the host, as root and under the host's lock. The caller must check the exit code.</summary>
     /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: the script did not
@@ -219,7 +228,11 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         return policy.RunAsync(
             async attempt =>
             {
-                shell = attempt == 1 ? shell : await link.ConnectAsync(shell, cancellationToken);
+                if (attempt != 1)
+                {
+                    shell = await link.ConnectAsync(shell, cancellationToken);
+                }
+
                 return await step(attempt, shell);
             },
             Dropped,

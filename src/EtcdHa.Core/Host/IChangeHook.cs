@@ -48,8 +48,15 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 
     public async Task ApplyAsync(IReadOnlyList<StepChange> changes, Func<Task> apply, CancellationToken cancellationToken)
     {
-        await (Hook?.StartingAsync(changes, cancellationToken) ?? Task.CompletedTask);
+        if (Hook is not null)
+        {
+            await Hook.StartingAsync(changes, cancellationToken);
+        }
+
         await apply();
-        await (Hook?.EndedAsync(changes, cancellationToken) ?? Task.CompletedTask);
+        if (Hook is not null)
+        {
+            await Hook.EndedAsync(changes, cancellationToken);
+        }
     }
 }

@@ -39,8 +39,11 @@ internal enum MemberAction
 internal sealed record MemberChangeRecord(MemberAction Action, string Member, string? Address = null, string? NewName = null)
     : OperationRecord(OperationKind.MemberChange)
 {
-    protected override bool IsValid => Enum.IsDefined(Action) && IsName(Member) && IsName(NewName ?? Member)
-        && (Address is null ? Action != MemberAction.Add : IsAddress(Address));
+    protected override bool IsValid => Enum.IsDefined(Action) && HasValidNames && HasValidAddress;
+
+    private bool HasValidNames => IsName(Member) && IsName(NewName ?? Member);
+
+    private bool HasValidAddress => Address is null ? Action != MemberAction.Add : IsAddress(Address);
 
     public override string ToString() => Action == MemberAction.Add
         ? $"Add-EtcdMember '{Member}={Address}'"

@@ -63,10 +63,20 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
 
     /// <summary>Null if the timer or the script is missing, or if their schedule is invalid.</summary>
     public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
-        => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
-            && Parse(answer.Value("backup-settings")) is { } others
-            && others with { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule
-            && BackupScheduleRules.IsValid(schedule) ? schedule : null;
+    {
+        if (Number(answer, "backup-interval") is not { } seconds || Number(answer, "backup-keep") is not { } keep)
+        {
+            return null;
+        }
+
+        if (Parse(answer.Value("backup-settings")) is not { } others)
+        {
+            return null;
+        }
+
+        EtcdBackupScheduleSettings schedule = others with { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep };
+        return BackupScheduleRules.IsValid(schedule) ? schedule : null;
+    }
 
     // The script of an older module version has no line with settings. Such a script uses the defaults.
     private static EtcdBackupScheduleSettings? Parse(string? json)
@@ -92,11 +102,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         EtcdBackupScheduleSettings? settings = ReadSettings(answer);
         int pending = settings?.Copy is null ? 0 : answer.Values("backup-queued").Length;
 
-        // A backup can stay in the queue without a recorded error, for example after a power failure during the copy.
-        string? copyError = settings?.Copy is null ? null
-            : answer.Value("backup-copy-error") is { Length: > 0 } error ? error
-            : pending > 0 && service.ActiveState != "activating" ? "the backup service stopped before it had copied all backups"
-            : null;
+        string? copyError = settings?.Copy is null ? null : CopyErrorOf(answer, service, pending);
         bool hasFailed = hasFailureCode || (service.ActiveState == "failed" && copyError is null);
         return new(
             timer is { ActiveState: "active", UnitFileState: "enabled" },
@@ -113,6 +119,17 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
             LastRun = Time(answer.Value("backup-time")),
             NextRun = Time(answer.Value("backup-next"), "ddd yyyy-MM-dd HH:mm:ss 'UTC'"),
         };
+    }
+
+    private static string? CopyErrorOf(HostAnswer answer, UnitState service, int pending)
+    {
+        if (answer.Value("backup-copy-error") is { Length: > 0 } error)
+        {
+            return error;
+        }
+
+        // A backup can stay in the queue without a recorded error, for example after a power failure during the copy.
+        return pending > 0 && service.ActiveState != "activating" ? "the backup service stopped before it had copied all backups" : null;
     }
 
     private static DateTimeOffset? Time(string? text, string format = "yyyy-MM-dd'T'HH:mm:ss'Z'") => DateTimeOffset.TryParseExact(

@@ -35,7 +35,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     /// <summary>Takes the paths from the member's flags, or else uses kubeadm's defaults.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
-        (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
+        EtcdTopology topology = place.Topology;
+        EtcdMember member = place.Member!;
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         var routes = new HostQuery<IReadOnlyList<string>>(
             SourceFunction
@@ -64,17 +65,18 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         CancellationToken cancellationToken)
     {
         EtcdCommandLine? flags = null;
-        (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(
-            session,
-            queries,
-            reply => [.. CertificateFile.OfMember(place.Topology, place.Member!, flags = reply is null ? null : flagsOf(reply))
-                .Where(file => file.Name is KubeadmCertificates.CaName or KubeadmCertificates.ServerName or KubeadmCertificates.PeerName)],
-            _ => null,
-            cancellationToken);
+        (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(session, queries, FilesOf, _ => null, cancellationToken);
 
         // The value of a variable in a path is known only when etcd runs.
         string?[] named = [flags?["trusted-ca-file"], flags?["peer-trusted-ca-file"], flags?["cert-file"], flags?["peer-cert-file"]];
         return ([.. seen.Rows.Where(row => named.Contains(row.Path) && !row.Path.Contains('$', StringComparison.Ordinal))], answer);
+
+        IReadOnlyList<CertificateFile> FilesOf(HostAnswer? reply)
+        {
+            flags = reply is null ? null : flagsOf(reply);
+            return [.. CertificateFile.OfMember(place.Topology, place.Member!, flags)
+                .Where(file => file.Name is KubeadmCertificates.CaName or KubeadmCertificates.ServerName or KubeadmCertificates.PeerName)];
+        }
     }
 
     /// <summary>Takes the paths from the API server's manifest, or else uses the control plane's certificates directory.</summary>
@@ -149,9 +151,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             IsAccessibleToOthers(certificate, OthersWrite)
                 ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];
+        bool isKeyChecked = wrongKey is not null || (placedKey?.PublicKey is not null && row.Sha256 is not null);
         return row with
         {
-            HasMatchingKey = wrongKey is not null ? false : placedKey?.PublicKey is not null && row.Sha256 is not null ? true : null,
+            HasMatchingKey = isKeyChecked ? wrongKey is null : null,
             Owner = certificate.Owner,
             Mode = StepChange.Octal(certificate.Mode),
             Findings = [.. row.Findings, .. findings.OfType<EtcdCertificateFinding>()],

@@ -70,9 +70,13 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <param name="validity">The configured validity period of the staged certificate.</param>
     public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
-        if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
-            || own.CommonName != other.CommonName
-            || CertificateChain.Verify(Documents, ca.Documents, now).Ca is null)
+        if (Document is not { } own || staged.Document is not { } other)
+        {
+            return false;
+        }
+
+        bool isReissue = own.Sha256 != other.Sha256 && own.CommonName == other.CommonName;
+        if (!isReissue || own.NotAfter < now || CertificateChain.Verify(Documents, ca.Documents, now).Ca is null)
         {
             return false;
         }

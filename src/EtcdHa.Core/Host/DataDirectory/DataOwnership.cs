@@ -39,15 +39,26 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
                 holds + "; the data's cluster cannot be identified, because the topology has no initial-cluster-token yet");
         }
 
-        string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        return !BootstrapIds.IsBootstrappedBy(topology, ids.ClusterId)
-            ? new(EtcdDataOwner.AnotherCluster, $"{holds}; the topology's cluster ID is {founded}{OtherBootstrap(topology, ids)}")
-            : ids.MemberId == EtcdIds.MemberId(topology, member)
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
-            : found.IsListedAt(member.PeerUrl(topology))
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: this is {member.Name}'s own data, according to the member list stored with it")
-                { IsListed = true }
-            : new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster ID matches the topology, but {WhichMember(topology, member, ids)}");
+        string clusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        if (!BootstrapIds.IsBootstrappedBy(topology, ids.ClusterId))
+        {
+            return new(EtcdDataOwner.AnotherCluster, $"{holds}; the topology's cluster ID is {clusterId}{OtherBootstrap(topology, ids)}");
+        }
+
+        if (ids.MemberId == EtcdIds.MemberId(topology, member))
+        {
+            return new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}");
+        }
+
+        if (found.IsListedAt(member.PeerUrl(topology)))
+        {
+            return new(EtcdDataOwner.ThisMember, $"{holds}: this is {member.Name}'s own data, according to the member list stored with it")
+            {
+                IsListed = true,
+            };
+        }
+
+        return new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster ID matches the topology, but {WhichMember(topology, member, ids)}");
     }
 
     private static string Written(DataDirectoryState found) => found.WrittenAt is { } at

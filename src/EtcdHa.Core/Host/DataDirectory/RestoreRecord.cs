@@ -47,12 +47,24 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
             printf 'restore-damaged|%s\n' "$(there damaged)"
         fi
         """.ReplaceLineEndings("\n"),
-        answer => answer.Rows("restore", 7).FirstOrDefault() is [var token, var source, var from, var to, var started, var file, var data]
-            && long.TryParse(from, CultureInfo.InvariantCulture, out long newest)
-            && long.TryParse(to, CultureInfo.InvariantCulture, out long first)
-            ? new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
-            {
-                WasDamaged = answer.Value("restore-damaged") == "yes",
-            }
-            : null);
+        Read);
+
+    private static RestoreRecord? Read(HostAnswer answer)
+    {
+        if (answer.Rows("restore", 7).FirstOrDefault() is not [var token, var source, var from, var to, var started, var file, var data])
+        {
+            return null;
+        }
+
+        if (!long.TryParse(from, CultureInfo.InvariantCulture, out long newest)
+            || !long.TryParse(to, CultureInfo.InvariantCulture, out long first))
+        {
+            return null;
+        }
+
+        return new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
+        {
+            WasDamaged = answer.Value("restore-damaged") == "yes",
+        };
+    }
 }

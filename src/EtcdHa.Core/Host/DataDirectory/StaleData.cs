@@ -30,15 +30,20 @@ internal static class StaleData
 
         DataOwnership found = DataOwnership.Of(target.Topology, target.Member, state);
         bool isOwn = found.Owner == EtcdDataOwner.ThisMember;
-        return isOwn && (how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(target.Topology)) ? changes
-            : how == EtcdStaleData.MoveAside
-                ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
-            : throw new EtcdHostException(
-                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale,
-                target.HostName, found.Text)
-            {
-                Subject = target.Member,
-            };
+        if (isOwn && MayAdopt())
+        {
+            return changes;
+        }
+
+        if (how == EtcdStaleData.MoveAside)
+        {
+            return [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)];
+        }
+
+        EtcdError error = how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale;
+        throw new EtcdHostException(error, target.HostName, found.Text) { Subject = target.Member };
+
+        bool MayAdopt() => how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(target.Topology);
     }
 
     /// <summary>Does nothing unless <paramref name="changes"/> has an enabled <see cref="MoveAsideStep"/>.</summary>
@@ -55,9 +60,12 @@ internal static class StaleData
             async Task MoveAsync()
             {
                 RemoteOutput answer = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
-                _ = answer.ExitCode == MoveAsideScript.InUse
-                    ? throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data }
-                    : answer.ThrowIfFailed();
+                if (answer.ExitCode == MoveAsideScript.InUse)
+                {
+                    throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data };
+                }
+
+                answer.ThrowIfFailed();
             }
         }
     }

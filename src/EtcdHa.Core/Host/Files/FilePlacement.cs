@@ -15,10 +15,12 @@ internal static class FilePlacement
 
         // A path that is not a regular file, such as a symbolic link, also counts as another CA.
         const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
-        return refusal is not null
-            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
-            ? throw refusal
-            : changes;
+        if (refusal is not null && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0))
+        {
+            throw refusal;
+        }
+
+        return changes;
     }
 
     /// <returns>One result per step, including unchanged steps.</returns>

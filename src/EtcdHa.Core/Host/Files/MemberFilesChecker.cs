@@ -84,9 +84,16 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         .. Found(answer).Where(_ => target.Kept is null).Except(_names.Select(PathOf)).Order(StringComparer.Ordinal).Select(Unexpected),
     ];
 
-    private bool IsOmitted(string name, HostStep step, HostState state) => step is DirectoryStep { Enforce: false }
-        || (state.Paths[step.Target].Kind == PathKind.Absent && (expected.Optional.Contains(name)
-            || (name == KubeadmCertificates.CaKeyFile && (expected.IsCaKeyOptional || target.Kept is not null))));
+    private bool IsOmitted(string name, HostStep step, HostState state)
+    {
+        if (step is DirectoryStep { Enforce: false })
+        {
+            return true;
+        }
+
+        bool isOptionalCaKey = name == KubeadmCertificates.CaKeyFile && (expected.IsCaKeyOptional || target.Kept is not null);
+        return state.Paths[step.Target].Kind == PathKind.Absent && (expected.Optional.Contains(name) || isOptionalCaKey);
+    }
 
     private CheckedFile OfStep(string name, HostStep step, HostAnswer answer)
     {
@@ -99,9 +106,12 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         if (found.Kind == PathKind.File && step is FileStep file)
         {
             certificate = CertificateOf(name, answer);
-            findings.AddRange(name.Length == 0 ? ConfigFindings(file, found)
-                : StagedFile.IsKeyPath(name) ? KeyFindings(name, found, answer)
-                : CertificateFindings(name, found, answer));
+            findings.AddRange(name switch
+            {
+                "" => ConfigFindings(file, found),
+                _ when StagedFile.IsKeyPath(name) => KeyFindings(name, found, answer),
+                _ => CertificateFindings(name, found, answer),
+            });
         }
 
         return Row(state.Resolve(step.Target), findings, found, certificate);
@@ -193,14 +203,16 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         CertificateKey? key = expected.Keys.TryGetValue(name, out StagedKey? staged) && staged.Sha256 == found.Sha256
             ? staged.Key
             : placed.PublicKey;
-        string? text = key is null && placed.IsUnreadable ? "cannot be read as an unencrypted private key"
-            : key is null ? $"the private key was not checked against the certificate {certificateName}: "
-                + "openssl is not installed on the host, and the staging folder has no copy of the key"
-            : key.Problem is { } problem ? problem
-            : certificate is null || CertificateChecks.NotAfterOf(certificate) is null
-                ? $"the private key was not checked: {certificateName} is missing or is not a certificate"
-            : CertificateChecks.IsKeyOf(certificate, key) ? null
-            : $"does not match {certificateName}";
+        string? text = key switch
+        {
+            null when placed.IsUnreadable => "cannot be read as an unencrypted private key",
+            null => $"the private key was not checked against the certificate {certificateName}: "
+                + "openssl is not installed on the host, and the staging folder has no copy of the key",
+            { Problem: { } problem } => problem,
+            _ when certificate is null || CertificateChecks.NotAfterOf(certificate) is null
+                => $"the private key was not checked: {certificateName} is missing or is not a certificate",
+            _ => CertificateChecks.IsKeyOf(certificate, key) ? null : $"does not match {certificateName}",
+        };
         return text is null ? [] : [new(FileFindingKind.Key, "a key that matches its certificate", text)];
     }
 }

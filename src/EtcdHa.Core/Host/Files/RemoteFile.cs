@@ -118,7 +118,8 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
         void Write(ReadOnlyMemory<byte> bytes)
         {
             target.Write(bytes.Span);
-            progress(received += bytes.Length);
+            received += bytes.Length;
+            progress(received);
         }
     }
 

@@ -44,15 +44,18 @@ internal static class StatScript
         PathState[] pathStates = [.. lines.Where(f => f is ["path", _, _, _, _, _]).Select(ReadPath)];
         UnitState[] unitStates = [.. lines.Where(IsUnit).Select(ReadUnit)];
         string[]? user = lines.FirstOrDefault(f => f is ["user", _, _, _]);
-        return user is not null && pathStates.Length == paths.Count && unitStates.Length == units.Count
-            ? new HostState(
-                answer.Host,
-                user[1],
-                user[2],
-                user[3],
-                paths.Zip(pathStates).ToDictionary(p => p.First, p => p.Second),
-                units.Zip(unitStates).ToDictionary(u => u.First, u => u.Second))
-            : throw answer.Unreadable();
+        if (user is null || pathStates.Length != paths.Count || unitStates.Length != units.Count)
+        {
+            throw answer.Unreadable();
+        }
+
+        return new HostState(
+            answer.Host,
+            user[1],
+            user[2],
+            user[3],
+            paths.Zip(pathStates).ToDictionary(p => p.First, p => p.Second),
+            units.Zip(unitStates).ToDictionary(u => u.First, u => u.Second));
     }
 
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the response has no line that describes a unit.</exception>
@@ -72,10 +75,18 @@ internal static class StatScript
             "absent" => PathKind.Absent,
             _ => PathKind.Other,
         };
+        if (kind == PathKind.Absent)
+        {
+            return PathState.Absent;
+        }
+
         var state = new PathState(kind, fields[2], StepChange.FromOctal(fields[3]), fields[5], Number(fields[4]));
-        return kind == PathKind.Absent ? PathState.Absent
-            : fields[2].Split(':') is not [var user, var group, var userId, var groupId] ? state
-            : state with { Owner = $"{NameOr(user, userId)}:{NameOr(group, groupId)}", Ids = new(Number(userId), Number(groupId)) };
+        if (fields[2].Split(':') is not [var user, var group, var userId, var groupId])
+        {
+            return state;
+        }
+
+        return state with { Owner = $"{NameOr(user, userId)}:{NameOr(group, groupId)}", Ids = new(Number(userId), Number(groupId)) };
 
         static string NameOr(string name, string id) => name == "UNKNOWN" ? id : name;
     }

@@ -50,7 +50,11 @@ internal static class ImagePuller
         var warnings = new List<string>();
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         (ImageTool tool, ObservedRuntime? runtime) = Choose(target, facts, warnings);
-        warnings.ForEach(w => log.Warning($"{target.HostName}: {w}"));
+        foreach (string warning in warnings)
+        {
+            log.Warning($"{target.HostName}: {warning}");
+        }
+
         (EtcdStepResult step, string? digest) = await PullAsync(EtcdError.ImagePullFailed, image, "");
         List<EtcdStepResult> steps = [step];
         if (runtime is not null && SandboxImage(runtime, target.Topology) is { } sandbox)
@@ -82,13 +86,13 @@ internal static class ImagePuller
                 throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
             }
 
-            bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
+            bool wasPresent = answer.ThrowIfFailed().Answer.Value("present") is not null;
             EtcdStepResult step = new()
             {
                 Action = "Pull image",
                 Target = image,
-                Change = wasThere ? EtcdChange.Unchanged : EtcdChange.Created,
-                Reason = wasThere ? "" : "absent",
+                Change = wasPresent ? EtcdChange.Unchanged : EtcdChange.Created,
+                Reason = wasPresent ? "" : "absent",
             };
             return (step, ImageTool.DigestIn(answer.Text));
         }
@@ -129,11 +133,15 @@ internal static class ImagePuller
     // ctr ignores some of containerd's registry settings. The kubelet uses them, so it may still be able to pull the image.
     private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
+        if (!tool.IgnoresRuntimeSettings)
+        {
+            return "";
+        }
+
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
-        return !tool.IgnoresRuntimeSettings ? ""
-            : ". The ctr tool does not use containerd's registry credentials or proxy settings."
-                + (mirror is null ? "" : $" The ctr tool also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
-                + " Install crictl on the host, so that images are pulled with all of containerd's settings.";
+        return ". The ctr tool does not use containerd's registry credentials or proxy settings."
+            + (mirror is null ? "" : $" The ctr tool also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
+            + " Install crictl on the host, so that images are pulled with all of containerd's settings.";
     }
 
     // containerd's config_path can list several directories, but ctr accepts only one. Like containerd (HostDirFromRoot), the script picks

@@ -129,11 +129,13 @@ internal static class KubeletInstaller
     }
 
     /// <summary>Null if the kubelet can be configured.</summary>
-    public static EtcdError? UnusableReason(UnitState unit, string? version)
-        => unit.LoadState == "not-found" ? EtcdError.KubeletServiceNotFound
-            : unit.LoadState == "masked" ? EtcdError.KubeletMasked
-            : version is null ? EtcdError.KubeletBinaryNotFound
-            : null;
+    public static EtcdError? UnusableReason(UnitState unit, string? version) => unit.LoadState switch
+    {
+        "not-found" => EtcdError.KubeletServiceNotFound,
+        "masked" => EtcdError.KubeletMasked,
+        _ when version is null => EtcdError.KubeletBinaryNotFound,
+        _ => null,
+    };
 
     // A kubelet that was never configured restarts in a loop with kubeadm's --kubeconfig, so it can be running at any one moment.
     private static bool IsLeftAlone(MemberTarget target, UnitState unit, HostState state)
@@ -150,7 +152,8 @@ internal static class KubeletInstaller
     private static async Task<UnitState> RestartAsync(
         HostSession session, MemberTarget target, UnitState unit, StepTools tools, CancellationToken cancellationToken)
     {
-        TimeSpan wait = tools.KubeletTimeout, limit = wait + TimeSpan.FromSeconds(30);
+        TimeSpan wait = tools.KubeletTimeout;
+        TimeSpan limit = wait + TimeSpan.FromSeconds(30);
         string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
         RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();

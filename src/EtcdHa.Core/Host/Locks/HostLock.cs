@@ -68,7 +68,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         await _heartbeat.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_mayBeHeld)
         {
-            _mayBeHeld = _isHeld = false;
+            _isHeld = false;
+            _mayBeHeld = false;
             RemoteScript release = Script("release the lock", HostLockScript.Release(run)) with
             {
                 Timeout = _callerToken.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
@@ -111,7 +112,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             return own;
         }
 
-        _mayBeHeld = _isHeld = false;
+        _isHeld = false;
+        _mayBeHeld = false;
         _seen = null;
         if (RunText.Refusal(output) is { } refusal)
         {

@@ -58,11 +58,14 @@ internal static class RunJournalReader
                 l => l.Contains('|', StringComparison.Ordinal) && !l.StartsWith("noted|", StringComparison.Ordinal))
                 ?? "";
             DateTimeOffset? ended = last.StartsWith("end|", StringComparison.Ordinal) ? Time(last["end|".Length..]) : null;
-            EtcdRunState state = alive is not null ? EtcdRunState.Running
-                : ended is null ? EtcdRunState.Interrupted
-                : steps.Any(s => s.EndedAt is null) || fields.ContainsKey("stopped") ? EtcdRunState.Stopped
-                : steps.All(s => s.Succeeded) && !fields.ContainsKey("failed") ? EtcdRunState.Completed
-                : EtcdRunState.Failed;
+            EtcdRunState state = ended switch
+            {
+                _ when alive is not null => EtcdRunState.Running,
+                null => EtcdRunState.Interrupted,
+                _ when steps.Any(s => s.EndedAt is null) || fields.ContainsKey("stopped") => EtcdRunState.Stopped,
+                _ when steps.All(s => s.Succeeded) && !fields.ContainsKey("failed") => EtcdRunState.Completed,
+                _ => EtcdRunState.Failed,
+            };
             yield return Run(answer.Host, fields, steps, state) with
             {
                 EndedAt = ended,
