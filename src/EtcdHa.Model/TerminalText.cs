@@ -17,10 +17,16 @@ internal static partial class TerminalText
     /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
     /// </summary>
     public static string Sanitize(string text)
-        => text.Any(IsTerminalControl)
-            ? new string(
-                [.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
-            : text;
+    {
+        if (!text.Any(IsTerminalControl))
+        {
+            return text;
+        }
+
+        return new string([.. text.Select((c, i) => IsTerminalControl(c) && !StartsCrLf(i) ? '\uFFFD' : c)]);
+
+        bool StartsCrLf(int index) => text.AsSpan(index).StartsWith("\r\n");
+    }
 
     /// <summary>Breaks a line at spaces, and keeps its indentation. An indented command is continued with backticks.</summary>
     public static IEnumerable<string> Wrap(string line)
@@ -63,9 +69,16 @@ internal static partial class TerminalText
             foreach (string word in Word().Matches(line[..command]).Select(found => found.Value).Append(line[command..]))
             {
                 bool fits = column == 0 || word.Length == 0 || column + word.Length <= width;
-                string placed = fits ? word : word.TrimStart();
-                wrapped.Append(fits ? "" : "\n").Append(placed);
-                column = (fits ? column : 0) + placed.Length;
+                string placed = word;
+                if (!fits)
+                {
+                    wrapped.Append('\n');
+                    column = 0;
+                    placed = word.TrimStart();
+                }
+
+                wrapped.Append(placed);
+                column += placed.Length;
             }
 
             wrapped.Append('\n');

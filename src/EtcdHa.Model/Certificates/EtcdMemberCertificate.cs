@@ -11,7 +11,12 @@ public sealed record EtcdMemberCertificate : EtcdCertificate
     /// <summary>Creates a copy of a certificate's properties, and adds the member that the certificate belongs to.</summary>
     [SetsRequiredMembers]
     public EtcdMemberCertificate(EtcdCertificate certificate, EtcdTopology topology, EtcdMember member, string stagingPath)
-        : base(certificate) => (Topology, Member, StagingPath) = (topology, member, stagingPath);
+        : base(certificate)
+    {
+        Topology = topology;
+        Member = member;
+        StagingPath = stagingPath;
+    }
 
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }

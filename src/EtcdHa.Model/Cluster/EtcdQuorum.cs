@@ -35,7 +35,12 @@ public sealed record EtcdQuorum : ICompactJson
     public int Quorum => (Voters / 2) + 1;
 
     /// <summary>Whether the cluster has quorum; null if unknown.</summary>
-    public bool? HasQuorum => Serving > 0 ? true : Serving + Unknown < Quorum ? false : null;
+    public bool? HasQuorum => Serving switch
+    {
+        > 0 => true,
+        _ when Serving + Unknown < Quorum => false,
+        _ => null,
+    };
 
     /// <summary>
     /// How many more members can fail before the cluster loses quorum. Members that could not be queried count as failed.

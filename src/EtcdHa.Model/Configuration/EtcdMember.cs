@@ -88,9 +88,16 @@ public sealed record EtcdMember : ICompactJson
     ];
 
     /// <summary>Returns whether two members have equal properties. If either member has no address, only the names are compared.</summary>
-    public bool Equals(EtcdMember? other) => other is not null && (Address.Length == 0 || other.Address.Length == 0
-        ? Name.Equals(other.Name, StringComparison.OrdinalIgnoreCase)
-        : Values.SequenceEqual(other.Values));
+    public bool Equals(EtcdMember? other)
+    {
+        if (other is null)
+        {
+            return false;
+        }
+
+        bool hasOnlyName = Address.Length == 0 || other.Address.Length == 0;
+        return hasOnlyName ? Name.Equals(other.Name, StringComparison.OrdinalIgnoreCase) : Values.SequenceEqual(other.Values);
+    }
 
     /// <summary>Returns a hash code of the member's name, ignoring case.</summary>
     public override int GetHashCode() => StringComparer.OrdinalIgnoreCase.GetHashCode(Name);

@@ -44,7 +44,8 @@ public sealed record EtcdSshTarget : EtcdSshOptions
         int number = DefaultPort;
         bool portValid = port is null
             || (int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number is >= 1 and <= 65535);
-        if (host.Length == 0 || UserName?.Length == 0 || !portValid || host.Any(c => char.IsWhiteSpace(c) || c is '/' or '\'' or ','))
+        bool hostValid = host.Length > 0 && !host.Any(c => char.IsWhiteSpace(c) || c is '/' or '\'' or ',');
+        if (!hostValid || !portValid || UserName?.Length == 0)
         {
             throw new EtcdTopologyException(EtcdError.SshTargetInvalid, target);
         }

@@ -65,10 +65,12 @@ public sealed record EtcdPlan : ICompactJson
                 (Steps.Count(s => s.RestartsEtcd), Plural.Of(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
             ];
             string changes = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => c.Text));
-            string effect = !Hosts.Any(h => h.IsEtcdRunning)
-                ? (Hosts.Count < Topology.Members.Count ? "none of these members is running yet" : "no member is running yet")
-                : KeepsQuorum ? "quorum is kept"
-                : "QUORUM IS LOST while the plan runs";
+            string effect = KeepsQuorum ? "quorum is kept" : "QUORUM IS LOST while the plan runs";
+            if (!Hosts.Any(h => h.IsEtcdRunning))
+            {
+                effect = Hosts.Count < Topology.Members.Count ? "none of these members is running yet" : "no member is running yet";
+            }
+
             return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Plural.Of(hosts, "host"))}; {effect}.";
         }
     }
