@@ -1,0 +1,64 @@
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+internal sealed partial class QuorumGuard
+{
+    // A longer wait prints a warning, so that the command does not seem to hang.
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
+
+    private async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
+        Disruption disruption, CancellationToken cancellationToken)
+    {
+        TimeSpan timeout = settings.HealthTimeout + settings.StabilityPeriod;
+        Poll poll = StartPoll(timeout);
+        (bool hasMoved, bool isReported) = (false, false);
+        while (true)
+        {
+            ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
+            disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
+            TimeSpan period = view.Quorum.HasQuorum == false ? settings.StabilityPeriod : settings.HealthyPeriod;
+            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : period);
+            if (decision.IsAllowed)
+            {
+                if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers
+                    || disruption.In(view).FirstOrDefault(m => m.IsLeader) is not { } leader)
+                {
+                    return (view, decision.Reason);
+                }
+
+                if (!hasMoved)
+                {
+                    // The leadership transfer gets its own timeout, because waiting for a healthy cluster may have used up the first one.
+                    poll = StartPoll(timeout);
+                }
+                else if (poll.IsExpired)
+                {
+                    throw new EtcdClusterException(
+                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every leadership transfer")
+                    { Subject = leader };
+                }
+
+                _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
+                hasMoved = true;
+            }
+            else if (decision.Verdict == EtcdQuorumVerdict.Deny || poll.IsExpired)
+            {
+                if (!settings.MayLoseQuorum)
+                {
+                    throw disruption.Refusal(decision);
+                }
+
+                log.Warning($"{disruption.Names}: {decision.Text}. Continuing because -AllowQuorumLoss was specified.");
+                return (view, decision.Reason);
+            }
+            else if (!isReported && poll.Elapsed >= WarnAfter)
+            {
+                isReported = true;
+                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, because {decision.Text}.");
+            }
+
+            await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+internal sealed partial class QuorumGuard
+{
+    /// <summary>
+    /// Removes a member. If the quorum allows it, a healthy member is stopped first, because its pending requests would otherwise fail with
+    /// "raft: stopped", which clients do not retry. If the removal fails, the member is started again.
+    /// </summary>
+    /// <param name="id">The member's ID, in hex.</param>
+    /// <param name="service">Stops and starts the member if another tool manages it; otherwise null.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
+    public async Task<ClusterView> RemoveAsync(
+        EtcdMember member, string id, CancellationToken cancellationToken, IMemberService? service = null)
+    {
+        (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumAction.Remove, member));
+        if (!await StopBeforeRemovalAsync(member, id, removal, service, cancellationToken))
+        {
+            return await ChangeMembersAsync(change, removal, cancellationToken);
+        }
+
+        // The cluster tolerates one failure fewer while the stopped member is still a voter. So use a short timeout and no stability
+        // period.
+        OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
+        try
+        {
+            return await new QuorumGuard(topology, hosts, health, prompt, log, clock).ChangeMembersAsync(
+                change, removal, cancellationToken);
+        }
+        catch (EtcdHaException)
+        {
+            log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
+            try
+            {
+                await (service is not null ? StartAsync(member, service, cancellationToken)
+                    : MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken));
+            }
+            catch (EtcdHaException e)
+            {
+                log.Warning($"{member} did not become healthy again: {e.Message} Run Get-EtcdMember to see its state.");
+            }
+
+            throw;
+        }
+    }
+
+    private async Task<bool> StopBeforeRemovalAsync(
+        EtcdMember member, string id, Disruption removal, IMemberService? service, CancellationToken cancellationToken)
+    {
+        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
+            || found.Id != id)
+        {
+            return false;
+        }
+
+        (ClusterView view, _) = await WaitUntilSafeAsync(removal, cancellationToken);
+        string reason = "";
+        try
+        {
+            if (service is null ? QuorumRule.CanStopBeforeRemoval(member, view) : QuorumRule.CanStopUnmanaged(member, view))
+            {
+                HostSession session = await hosts.OpenAsync(member, cancellationToken);
+                await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
+                await (service?.StopAsync(cancellationToken) ?? MemberStop.TakeManifestOutAsync(
+                    session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken));
+                return true;
+            }
+        }
+        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStopTimeout)
+        {
+            reason = " " + e.Message;
+        }
+
+        log.Warning($"{member} is being removed while it is running, so requests that it is processing may fail.{reason}");
+        return false;
+    }
+}

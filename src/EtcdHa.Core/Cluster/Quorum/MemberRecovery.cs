@@ -1,0 +1,239 @@
+using System.Text;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+internal sealed partial class QuorumGuard
+{
+    /// <summary>
+    /// Waits until every member that was healthy before a restart is healthy again. A changed manifest also needs a new etcd process. If
+    /// the member does not recover, its old manifest is restored, unless that would endanger the quorum.
+    /// </summary>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
+    public async Task WaitForRecoveryAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    {
+        log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
+
+        // Only the time after the restart may count toward HealthyPeriod.
+        _observer.Reset();
+        BackOff.Reset(permit.Member);
+        if (permit.Before.Own.Count == 0)
+        {
+            // etcd may be in CrashLoopBackOff. Do not leave this to AwaitRestartAsync, which may not be called without a quorum.
+            await BackOff.ClearAsync(permit.Member, cancellationToken);
+        }
+
+        try
+        {
+            if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.Own.Count > 0))
+            {
+                await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, cancellationToken);
+            }
+
+            if (permit.CanBecomeHealthy)
+            {
+                ClusterView view = await WaitUntilHealthyAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
+                if (permit.RestartsEtcd)
+                {
+                    await DataComparison.CheckStartedAsync(health, view, [permit.Member], log.Warning, cancellationToken);
+                }
+            }
+        }
+        catch (EtcdTimeoutException e) when (permit is
+        { Before.Manifest: { } old, Change: { ChangesContent: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
+            && permit.View?.IsHealthy(permit.Member) == true)
+        {
+            if (await CanRollBackAsync(permit, old, cancellationToken)
+                && await RollBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
+            {
+                throw new EtcdTimeoutException(e, EtcdError.ManifestRolledBack, e.Message) { Subject = permit.Member };
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Waits until a restarted member's etcd process is running. A health check cannot confirm the start if the cluster has no quorum,
+    /// or if etcd crashed before, because it may answer between two crashes. In these cases, the process must keep running for
+    /// <see cref="OperationSettings.StabilityPeriod"/>.
+    /// </summary>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    public Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken) => AwaitProcessAsync(
+        permit.Member, permit.CanBecomeHealthy && !permit.Before.HasExited ? TimeSpan.Zero : settings.StabilityPeriod, permit.AllowedAt,
+        cancellationToken);
+
+    /// <summary>Waits until one etcd process of a member has run for <paramref name="stabilityPeriod"/>.</summary>
+    /// <param name="since">A timestamp. The error quotes only the crashes after it.</param>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    public async Task<EtcdProcess> AwaitProcessAsync(
+        EtcdMember member, TimeSpan stabilityPeriod, long since, CancellationToken cancellationToken)
+    {
+        (EtcdProcess? Process, long Since) seen = (null, 0);
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
+        while (true)
+        {
+            EtcdProcess? now = (await ObserveHostAsync(member, cancellationToken)).Own is [{ } own, ..] ? own : null;
+            seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
+            if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
+            {
+                return now;
+            }
+
+            if (poll.IsExpired)
+            {
+                string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(since));
+                throw RestartTimedOut(
+                    member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
+            }
+
+            await BackOff.PollAsync(member, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
+        }
+    }
+
+    private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
+    {
+        Poll poll = StartPoll(settings.RestartTimeout);
+        while (await ObserveHostAsync(member, cancellationToken) is var now && (now.Own is not [{ } etcd] || before.Own.Any(etcd.IsSame)))
+        {
+            if (poll.IsExpired)
+            {
+                string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
+                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
+                    : logErrors.Length > 0 ? logErrors : "the kubelet did not start etcd";
+                throw RestartTimedOut(member, settings.RestartTimeout, why);
+            }
+
+            await BackOff.PollAsync(member, cancellationToken);
+            await poll.PauseAsync(PauseOf(poll), cancellationToken);
+        }
+    }
+
+    private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
+        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
+
+    // One successful health check is not enough, because some failures come late: a bad manifest may fail only at the first write, and a
+    // restarted kubelet takes a few seconds to stop pods that have no manifest.
+    private async Task<ClusterView> WaitUntilHealthyAsync(
+        ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
+    {
+        TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.HealthyPeriod;
+        HashSet<string> served =
+            [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
+        while (true)
+        {
+            ClusterView now = await _observer.ObserveAsync([], cancellationToken);
+            RequireSameMembers(before.Quorum, now.Quorum, member);
+            EtcdQuorumMember[] missing =
+            [
+                .. now.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)
+                    && (m.Member?.Name == member.Name || served.Contains(m.Name))),
+            ];
+            string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
+            if (raised.Length > 0)
+            {
+                string why = $"etcd raised the alarm {raised}, which stays active until you run Clear-EtcdAlarm";
+                throw RestartTimedOut(member, poll.Elapsed, why);
+            }
+
+            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= stabilityPeriod)
+            {
+                return now;
+            }
+
+            if (poll.IsExpired)
+            {
+                IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
+                string why = missing.Length == 0 ? "the leader keeps changing"
+                    : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
+                throw RestartTimedOut(member, settings.HealthTimeout, why);
+            }
+
+            if (missing.Any(m => m.Member?.Name == member.Name))
+            {
+                await BackOff.PollAsync(member, cancellationToken);
+            }
+
+            await poll.PauseAsync(PauseAfter(now, poll), cancellationToken);
+        }
+    }
+
+    // The health check alone would miss a member that was removed during the restart, because it checks only the listed members.
+    private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
+    {
+        if (before.IsMemberListKnown && now.IsMemberListKnown
+            && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        {
+            throw new EtcdClusterException(EtcdError.MemberListChanged, member.Name, List(before), List(now)) { Subject = now };
+        }
+
+        static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
+    }
+
+    // A rollback restarts the member, so it is unsafe while another member is unhealthy. It is impossible once the cluster has moved to a
+    // newer minor version than the old image.
+    private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
+    {
+        EtcdMember member = permit.Member;
+        if (permit.Before.ForcesNewCluster)
+        {
+            return false;
+        }
+
+        var restart = new Disruption(EtcdQuorumAction.Restart, member);
+
+        // Check repeatedly, because an election can make the cluster look unhealthy for a moment.
+        Poll poll = StartPoll(settings.StabilityPeriod);
+        do
+        {
+            ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
+            if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
+            {
+                // The original etcd process is still running, so the old manifest causes no restart.
+                return true;
+            }
+
+            if (now.Find(member) is { } own && ClusterView.IsHealthy(own)
+                && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
+            {
+                return false;
+            }
+
+            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
+            if (!mayServe || settings.MayLoseQuorum || QuorumRule.Decide(restart, now, TimeSpan.Zero).IsAllowed)
+            {
+                string? version = now.Endpoint is { } endpoint
+                    ? await health.ClusterVersionAsync(topology, endpoint, cancellationToken) : null;
+                return !(EtcdImage.MinorOf(version) > RestartRule.VersionOf(old)?.Minor);
+            }
+        }
+        while (await poll.NextAsync(cancellationToken));
+        return false;
+    }
+
+    private async Task<bool> RollBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
+    {
+        log.Warning($"{permit.Member}: etcd did not become healthy. Rolling back to the old manifest.");
+        HostEtcd failed = await ObserveHostAsync(permit.Member, cancellationToken);
+        HostSession session = await hosts.OpenAsync(permit.Member, cancellationToken);
+        HostState state = await session.ObserveAsync([manifest], cancellationToken);
+        long changedAt = clock.GetTimestamp();
+        BackOff.Reset(permit.Member);
+        await session.PlaceAsync(StepComparer.Compare([manifest], state), state, cancellationToken);
+        try
+        {
+            await AwaitRestartAsync(permit.Member, failed, changedAt, cancellationToken);
+            await WaitUntilHealthyAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
+            return true;
+        }
+        catch (EtcdTimeoutException)
+        {
+            return false;
+        }
+    }
+}

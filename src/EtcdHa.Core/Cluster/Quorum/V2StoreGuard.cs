@@ -1,0 +1,67 @@
+using System.Text;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+internal sealed partial class QuorumGuard
+{
+    /// <summary>
+    /// Checks a member for v2 data before an upgrade to etcd 3.6, which would not start with it. The member is stopped for the check, and
+    /// then started with its new manifest.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 keys. It was started again with its old
+    /// manifest.</exception>
+    public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    {
+        if (!settings.ChecksV2Store || permit is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Step: FileStep step })
+        {
+            return;
+        }
+
+        string manifest = Encoding.UTF8.GetString(step.Content.Span);
+
+        // The check needs etcdutl from etcd 3.5. Use the new manifest's image if it has that version, and otherwise the old one's.
+        const int Minor = EtcdUpgrade.LastWithV2Store;
+        string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
+        if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
+            || ManifestDifference.CommandOf(manifest)?.Contains(EtcdUpgrade.V2StoreWaiver) == true)
+        {
+            return;
+        }
+
+        // If the check finds v2 data, the member must be able to start again with its old manifest.
+        EtcdMember member = permit.Member;
+        if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
+        {
+            throw danger;
+        }
+
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        try
+        {
+            string image = ManifestDifference.ImageOf(able)!;
+            string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
+            if (_lost is null)
+            {
+                // Locating etcdutl may have taken a minute or more, so check the quorum again.
+                await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
+            }
+
+            string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
+                : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
+            if (checkFailure is not null)
+            {
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. "
+                    + "If etcd v2 clients ever wrote to this cluster, run 'etcdutl check v2store' on a copy of the data first.");
+            }
+        }
+        catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
+        {
+            await WaitForRecoveryAsync(permit, cancellationToken);
+            throw;
+        }
+    }
+}
