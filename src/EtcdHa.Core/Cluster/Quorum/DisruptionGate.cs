@@ -1,21 +1,26 @@
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-internal sealed partial class QuorumGuard
+/// <summary>The part of the <see cref="QuorumGuard"/> that waits until <see cref="QuorumRule"/> allows a disruption.</summary>
+internal sealed class DisruptionGate(
+    ClusterObserver observer, IEtcdClusterClient health, OperationSettings settings, PollSchedule polls, OperationLog log)
 {
     // A longer wait prints a warning, so that the command does not seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
-    private async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
+    /// <summary>If the disruption affects the leader, leadership is transferred first.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>LeaderTransferFailed</c>.</exception>
+    public async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(
         Disruption disruption, CancellationToken cancellationToken)
     {
         TimeSpan timeout = settings.HealthTimeout + settings.StabilityPeriod;
-        Poll poll = StartPoll(timeout);
+        Poll poll = polls.Start(timeout);
         (bool hasMoved, bool isReported) = (false, false);
         while (true)
         {
-            ClusterView view = await _observer.ObserveAsync(disruption.Members, cancellationToken);
+            ClusterView view = await observer.ObserveAsync(disruption.Members, cancellationToken);
             disruption = await DataComparison.WithDivergentMembersAsync(disruption, health, view, cancellationToken);
             TimeSpan period = view.Quorum.HasQuorum == false ? settings.StabilityPeriod : settings.HealthyPeriod;
             EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : period);
@@ -30,7 +35,7 @@ internal sealed partial class QuorumGuard
                 if (!hasMoved)
                 {
                     // The leadership transfer gets its own timeout, because waiting for a healthy cluster may have used up the first one.
-                    poll = StartPoll(timeout);
+                    poll = polls.Start(timeout);
                 }
                 else if (poll.IsExpired)
                 {
@@ -39,7 +44,7 @@ internal sealed partial class QuorumGuard
                     { Subject = leader };
                 }
 
-                _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
+                observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
                 hasMoved = true;
             }
             else if (decision.Verdict == EtcdQuorumVerdict.Deny || poll.IsExpired)
@@ -58,7 +63,7 @@ internal sealed partial class QuorumGuard
                 log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, because {decision.Text}.");
             }
 
-            await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
+            await poll.PauseAsync(polls.PauseAfter(view, poll), cancellationToken);
         }
     }
 }

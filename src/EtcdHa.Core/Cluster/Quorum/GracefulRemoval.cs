@@ -1,10 +1,15 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-internal sealed partial class QuorumGuard
+/// <summary>The part of the <see cref="QuorumGuard"/> that removes a member without failing the requests of its clients.</summary>
+internal sealed class GracefulRemoval(
+    QuorumGuard guard, DisruptionGate gate, EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
+    private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
+
     /// <summary>
     /// Removes a member. If the quorum allows it, a healthy member is stopped first, because its pending requests would otherwise fail with
     /// "raft: stopped", which clients do not retry. If the removal fails, the member is started again.
@@ -18,24 +23,23 @@ internal sealed partial class QuorumGuard
         (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumAction.Remove, member));
         if (!await StopBeforeRemovalAsync(member, id, removal, service, cancellationToken))
         {
-            return await ChangeMembersAsync(change, removal, cancellationToken);
+            return await guard.ChangeMembersAsync(change, removal, cancellationToken);
         }
 
         // The cluster tolerates one failure fewer while the stopped member is still a voter. So use a short timeout and no stability
         // period.
-        OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
+        QuorumGuard impatient = guard.WithoutStabilityPeriod(StoppedVoterTime);
         try
         {
-            return await new QuorumGuard(topology, hosts, health, prompt, log, clock).ChangeMembersAsync(
-                change, removal, cancellationToken);
+            return await impatient.ChangeMembersAsync(change, removal, cancellationToken);
         }
         catch (EtcdHaException)
         {
             log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
             try
             {
-                await (service is not null ? StartAsync(member, service, cancellationToken)
-                    : MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken));
+                await (service is not null ? guard.StartAsync(member, service, cancellationToken)
+                    : MemberStop.StartAsync(guard, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken));
             }
             catch (EtcdHaException e)
             {
@@ -49,13 +53,13 @@ internal sealed partial class QuorumGuard
     private async Task<bool> StopBeforeRemovalAsync(
         EtcdMember member, string id, Disruption removal, IMemberService? service, CancellationToken cancellationToken)
     {
-        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
+        if ((await guard.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
             || found.Id != id)
         {
             return false;
         }
 
-        (ClusterView view, _) = await WaitUntilSafeAsync(removal, cancellationToken);
+        (ClusterView view, _) = await gate.WaitUntilSafeAsync(removal, cancellationToken);
         string reason = "";
         try
         {

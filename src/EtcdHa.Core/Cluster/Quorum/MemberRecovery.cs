@@ -2,28 +2,38 @@ using System.Text;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-internal sealed partial class QuorumGuard
+/// <summary>
+/// The part of the <see cref="QuorumGuard"/> that verifies that a member has recovered from a disruption, and otherwise rolls back its
+/// manifest.
+/// </summary>
+internal sealed class MemberRecovery(
+    QuorumGuard guard, ClusterObserver observer, EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health,
+    OperationSettings settings, OperationLog log, TimeProvider clock)
 {
+    private readonly UnhealthyReasons _reasons = new(hosts);
+    private readonly PollSchedule _polls = new(settings, clock);
+
     /// <summary>
     /// Waits until every member that was healthy before a restart is healthy again. A changed manifest also needs a new etcd process. If
     /// the member does not recover, its old manifest is restored, unless that would endanger the quorum.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
-    public async Task WaitForRecoveryAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    public async Task WaitAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
         // Only the time after the restart may count toward HealthyPeriod.
-        _observer.Reset();
-        BackOff.Reset(permit.Member);
+        observer.Reset();
+        guard.BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
             // etcd may be in CrashLoopBackOff. Do not leave this to AwaitRestartAsync, which may not be called without a quorum.
-            await BackOff.ClearAsync(permit.Member, cancellationToken);
+            await guard.BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
         try
@@ -73,10 +83,10 @@ internal sealed partial class QuorumGuard
         EtcdMember member, TimeSpan stabilityPeriod, long since, CancellationToken cancellationToken)
     {
         (EtcdProcess? Process, long Since) seen = (null, 0);
-        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
+        Poll poll = _polls.Start(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
-            EtcdProcess? now = (await ObserveHostAsync(member, cancellationToken)).Own is [{ } own, ..] ? own : null;
+            EtcdProcess? now = (await guard.ObserveHostAsync(member, cancellationToken)).Own is [{ } own, ..] ? own : null;
             seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
             if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
             {
@@ -90,16 +100,22 @@ internal sealed partial class QuorumGuard
                     member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
-            await BackOff.PollAsync(member, cancellationToken);
+            await guard.BackOff.PollAsync(member, cancellationToken);
             await poll.PauseAsync(cancellationToken);
         }
     }
 
     private async Task AwaitRestartAsync(EtcdMember member, HostEtcd before, long changedAt, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.RestartTimeout);
-        while (await ObserveHostAsync(member, cancellationToken) is var now && (now.Own is not [{ } etcd] || before.Own.Any(etcd.IsSame)))
+        Poll poll = _polls.Start(settings.RestartTimeout);
+        while (true)
         {
+            HostEtcd now = await guard.ObserveHostAsync(member, cancellationToken);
+            if (now.Own is [{ } etcd] && !before.Own.Any(etcd.IsSame))
+            {
+                return;
+            }
+
             if (poll.IsExpired)
             {
                 string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
@@ -108,26 +124,30 @@ internal sealed partial class QuorumGuard
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
-            await BackOff.PollAsync(member, cancellationToken);
-            await poll.PauseAsync(PauseOf(poll), cancellationToken);
+            await guard.BackOff.PollAsync(member, cancellationToken);
+            await poll.PauseAsync(_polls.PauseOf(poll), cancellationToken);
         }
     }
 
     private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
 
-    // One successful health check is not enough, because some failures come late: a bad manifest may fail only at the first write, and a
-    // restarted kubelet takes a few seconds to stop pods that have no manifest.
-    private async Task<ClusterView> WaitUntilHealthyAsync(
+    /// <summary>
+    /// One successful health check is not enough, because some failures come late: a bad manifest may fail only at the first write, and a
+    /// restarted kubelet takes a few seconds to stop pods that have no manifest.
+    /// </summary>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
+    public async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.HealthyPeriod;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
-        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
+        Poll poll = _polls.Start(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
-            ClusterView now = await _observer.ObserveAsync([], cancellationToken);
+            ClusterView now = await observer.ObserveAsync([], cancellationToken);
             RequireSameMembers(before.Quorum, now.Quorum, member);
             EtcdQuorumMember[] missing =
             [
@@ -156,10 +176,10 @@ internal sealed partial class QuorumGuard
 
             if (missing.Any(m => m.Member?.Name == member.Name))
             {
-                await BackOff.PollAsync(member, cancellationToken);
+                await guard.BackOff.PollAsync(member, cancellationToken);
             }
 
-            await poll.PauseAsync(PauseAfter(now, poll), cancellationToken);
+            await poll.PauseAsync(_polls.PauseAfter(now, poll), cancellationToken);
         }
     }
 
@@ -188,10 +208,10 @@ internal sealed partial class QuorumGuard
         var restart = new Disruption(EtcdQuorumAction.Restart, member);
 
         // Check repeatedly, because an election can make the cluster look unhealthy for a moment.
-        Poll poll = StartPoll(settings.StabilityPeriod);
+        Poll poll = _polls.Start(settings.StabilityPeriod);
         do
         {
-            ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
+            ClusterView now = await observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
                 // The original etcd process is still running, so the old manifest causes no restart.
@@ -219,11 +239,11 @@ internal sealed partial class QuorumGuard
     private async Task<bool> RollBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
     {
         log.Warning($"{permit.Member}: etcd did not become healthy. Rolling back to the old manifest.");
-        HostEtcd failed = await ObserveHostAsync(permit.Member, cancellationToken);
+        HostEtcd failed = await guard.ObserveHostAsync(permit.Member, cancellationToken);
         HostSession session = await hosts.OpenAsync(permit.Member, cancellationToken);
         HostState state = await session.ObserveAsync([manifest], cancellationToken);
         long changedAt = clock.GetTimestamp();
-        BackOff.Reset(permit.Member);
+        guard.BackOff.Reset(permit.Member);
         await session.PlaceAsync(StepComparer.Compare([manifest], state), state, cancellationToken);
         try
         {

@@ -44,8 +44,8 @@ internal static class MemberRestart
         }
 
         await RunStopScriptAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
-        await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
-        EtcdProcess after = await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
+        await quorumGuard.Recovery.WaitAsync(permit, cancellationToken);
+        EtcdProcess after = await quorumGuard.Recovery.AwaitProcessAsync(permit, cancellationToken);
         return new EtcdMemberRestart
         {
             Topology = topology,

@@ -86,10 +86,10 @@ internal static class MemberStop
             await PutManifestBackAsync(session, cancellationToken);
         }
 
-        await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
+        await quorumGuard.Recovery.WaitAsync(permit, cancellationToken);
         if (!permit.CanBecomeHealthy || before.HasExited)
         {
-            await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
+            await quorumGuard.Recovery.AwaitProcessAsync(permit, cancellationToken);
         }
     }
 

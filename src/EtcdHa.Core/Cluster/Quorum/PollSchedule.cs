@@ -2,14 +2,15 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-internal sealed partial class QuorumGuard
+/// <summary>Decides how long the quorum guard pauses between two observations of the cluster.</summary>
+internal sealed class PollSchedule(OperationSettings settings, TimeProvider clock)
 {
-    private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
+    public Poll Start(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
     // Most waits end quickly, so the first pauses are shorter.
-    private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
+    public TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
     // Wake up as soon as HealthyPeriod ends.
-    private TimeSpan PauseAfter(ClusterView view, Poll poll)
+    public TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.HealthyPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 }

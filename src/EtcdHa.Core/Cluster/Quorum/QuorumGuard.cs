@@ -11,20 +11,34 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// cluster. Afterwards, it verifies that the member has recovered. Only one member is disrupted at a time, and the hosts are locked
 /// meanwhile.
 /// </summary>
-internal sealed partial class QuorumGuard(
+internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
     TimeProvider clock)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
-    private readonly UnhealthyReasons _reasons = new(hosts);
+    private readonly PollSchedule _polls = new(settings, clock);
     private ClusterView? _lost;
     private ParallelRestarts? _parallel;
 
-    /// <summary>For callers that wait for a member to start without <see cref="WaitForRecoveryAsync"/>.</summary>
+    /// <summary>For callers that wait for a member to start without <see cref="Recovery"/>.</summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
+
+    public MemberRecovery Recovery => new(this, _observer, topology, hosts, health, settings, log, clock);
+
+    public GracefulRemoval Removal => new(this, Gate, topology, hosts, log, clock);
+
+    public V2StoreGuard V2Store => new(this, Gate, topology, hosts, settings, log);
+
+    /// <summary>Whether <see cref="RollAsync"/> is changing the members in parallel, because the cluster has no quorum.</summary>
+    public bool IsRollingWithoutQuorum => _lost is not null;
+
+    private DisruptionGate Gate => new(_observer, health, settings, _polls, log);
+
+    /// <summary>Returns a new guard that does not wait for the cluster to be stable.</summary>
+    public QuorumGuard WithoutStabilityPeriod(TimeSpan healthTimeout)
+        => new(topology, hosts, health, settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = healthTimeout }, log, clock);
 
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => _observer.ObserveAsync(hostsOf, cancellationToken);
@@ -129,7 +143,7 @@ internal sealed partial class QuorumGuard(
         // If the callback makes several changes that stop etcd, the quorum is checked again before each of them.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
-            await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
+            await Gate.WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
             await disrupt(member, token);
         }
     }
@@ -139,7 +153,7 @@ internal sealed partial class QuorumGuard(
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         await LockAsync(members, cancellationToken);
-        await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Stop, members), cancellationToken);
+        await Gate.WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Stop, members), cancellationToken);
     }
 
     /// <summary>
@@ -170,7 +184,7 @@ internal sealed partial class QuorumGuard(
     public async Task<TimeSpan> DefragmentAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         var step = new Disruption(EtcdQuorumAction.Defragment, member) { NeedsKubelet = false };
-        (ClusterView view, _) = await WaitUntilSafeAsync(step, cancellationToken);
+        (ClusterView view, _) = await Gate.WaitUntilSafeAsync(step, cancellationToken);
         long start = clock.GetTimestamp();
         try
         {
@@ -189,7 +203,7 @@ internal sealed partial class QuorumGuard(
         Task AwaitAsync()
         {
             _observer.Reset();
-            return WaitUntilHealthyAsync(view, member, start, cancellationToken);
+            return Recovery.WaitUntilHealthyAsync(view, member, start, cancellationToken);
         }
     }
 
@@ -205,7 +219,7 @@ internal sealed partial class QuorumGuard(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
     {
-        Poll poll = StartPoll(settings.HealthTimeout);
+        Poll poll = _polls.Start(settings.HealthTimeout);
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync([], cancellationToken);
@@ -214,7 +228,7 @@ internal sealed partial class QuorumGuard(
                 return view;
             }
 
-            (view, _) = await WaitUntilSafeAsync(step, cancellationToken);
+            (view, _) = await Gate.WaitUntilSafeAsync(step, cancellationToken);
             if (refusal?.Invoke(view) is { } no)
             {
                 throw no;
@@ -242,7 +256,7 @@ internal sealed partial class QuorumGuard(
         await RequireAsync([member], NextStartRule.WithOtherManager, cancellationToken);
         (ClusterView before, long start) = (await _observer.ObserveAsync([], cancellationToken), clock.GetTimestamp());
         await service.StartAsync(cancellationToken);
-        await WaitUntilHealthyAsync(before, member, start, cancellationToken);
+        await Recovery.WaitUntilHealthyAsync(before, member, start, cancellationToken);
     }
 
     /// <summary>Waits until it is safe to disrupt a member. If the member is the leader, leadership is transferred first.</summary>
@@ -274,7 +288,7 @@ internal sealed partial class QuorumGuard(
         bool needsKubelet = pending.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumAction.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
-            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
+            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await Gate.WaitUntilSafeAsync(restart, cancellationToken);
 
         // The running etcd may still need the old CA. The health check trusts only the staged CA, so a member that passes it already uses
         // the new one.
@@ -312,7 +326,7 @@ internal sealed partial class QuorumGuard(
 
     // Waits until it is clear whether the cluster has a quorum. It also appears to have none for a second or two during an election.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
-        => StartPoll(TimeSpan.MaxValue).UntilAsync(
+        => _polls.Start(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
             view => view.Quorum.HasQuorum != false || IsLost(view),
             cancellationToken);
@@ -320,7 +334,7 @@ internal sealed partial class QuorumGuard(
     // Retries for a while, because a busy member may miss a single health check.
     private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
-        Poll poll = StartPoll(settings.StabilityPeriod);
+        Poll poll = _polls.Start(settings.StabilityPeriod);
         while (!view.IsHealthy(member) && await poll.NextAsync(cancellationToken))
         {
             view = await _observer.ObserveAsync([], cancellationToken);

@@ -43,7 +43,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
                 }
 
                 _permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
-                await quorumGuard.CheckV2StoreAsync(_permit, cancellationToken);
+                await quorumGuard.V2Store.CheckAsync(_permit, cancellationToken);
             }
         }
 
@@ -60,7 +60,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         if (_permit is { } permit)
         {
             _permit = null;
-            await quorumGuard!.WaitForRecoveryAsync(permit, cancellationToken);
+            await quorumGuard!.Recovery.WaitAsync(permit, cancellationToken);
         }
 
         await (inner?.EndedAsync(changes, cancellationToken) ?? Task.CompletedTask);

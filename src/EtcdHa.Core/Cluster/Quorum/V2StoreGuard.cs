@@ -3,10 +3,13 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-internal sealed partial class QuorumGuard
+/// <summary>The part of the <see cref="QuorumGuard"/> that keeps a member with v2 data from being upgraded to etcd 3.6.</summary>
+internal sealed class V2StoreGuard(
+    QuorumGuard guard, DisruptionGate gate, EtcdTopology topology, ClusterHosts hosts, OperationSettings settings, OperationLog log)
 {
     /// <summary>
     /// Checks a member for v2 data before an upgrade to etcd 3.6, which would not start with it. The member is stopped for the check, and
@@ -14,7 +17,7 @@ internal sealed partial class QuorumGuard
     /// </summary>
     /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 keys. It was started again with its old
     /// manifest.</exception>
-    public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    public async Task CheckAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         if (!settings.ChecksV2Store || permit is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Step: FileStep step })
         {
@@ -44,10 +47,10 @@ internal sealed partial class QuorumGuard
         {
             string image = ManifestDifference.ImageOf(able)!;
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
-            if (_lost is null)
+            if (!guard.IsRollingWithoutQuorum)
             {
                 // Locating etcdutl may have taken a minute or more, so check the quorum again.
-                await WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
+                await gate.WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
             }
 
             string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
@@ -60,7 +63,7 @@ internal sealed partial class QuorumGuard
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
         {
-            await WaitForRecoveryAsync(permit, cancellationToken);
+            await guard.Recovery.WaitAsync(permit, cancellationToken);
             throw;
         }
     }

@@ -124,7 +124,8 @@ internal sealed record InstallCheck
     {
         QuorumGuard guard = context.NewQuorumGuard();
         await Task.WhenAll(members.Where(member => planned.FactsOf(member).Etcd.HasExited)
-            .Select(member => guard.AwaitProcessAsync(member, context.Settings.StabilityPeriod, planned.ObservedAt, cancellationToken)));
+            .Select(member => guard.Recovery.AwaitProcessAsync(
+                member, context.Settings.StabilityPeriod, planned.ObservedAt, cancellationToken)));
     }
 
     private static async Task<string?> DescribeCatchUpAsync(

@@ -164,12 +164,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : null);
 
     /// <summary>
-    /// Stops the member first, so that client requests do not fail during its removal (see <see cref="QuorumGuard.RemoveAsync"/>). If the
+    /// Stops the member first, so that client requests do not fail during its removal (see <see cref="GracefulRemoval"/>). If the
     /// removal fails, the member is started again. Repair-EtcdMember must not use this, because a member with wrong data must never start
     /// again.
     /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
-        => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
+        => _quorumGuard.Removal.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
     /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")

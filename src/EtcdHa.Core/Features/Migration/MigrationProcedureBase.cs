@@ -73,7 +73,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
             string id = state.EntryOf(member)!.Id!;
             Context.Events.Progress(null, $"Removing {member}");
             OldMember? service = state.OldMembers.FirstOrDefault(host => host.Member == member);
-            Report(member, id, EtcdMembershipStatus.Removed, await guard.RemoveAsync(member, id, cancellationToken, service));
+            Report(member, id, EtcdMembershipStatus.Removed, await guard.Removal.RemoveAsync(member, id, cancellationToken, service));
         }
     }
 

@@ -123,7 +123,7 @@ public sealed class QuorumGuardTests
         cluster.StartEtcd("infra0");
         isBack = false;
 
-        EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => quorumGuard.WaitForRecoveryAsync(passage, Token));
+        EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => quorumGuard.Recovery.WaitAsync(passage, Token));
 
         Assert.Equal("MemberRestartTimeout", error.ErrorId);
         Assert.Empty(_warnings);
@@ -155,13 +155,13 @@ public sealed class QuorumGuardTests
 
         if (tool is null)
         {
-            await quorumGuard.CheckV2StoreAsync(passage, Token);
+            await quorumGuard.V2Store.CheckAsync(passage, Token);
             Assert.False(File.Exists(seen));
             return;
         }
 
         Task kubelet = KubeletAsync();
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => quorumGuard.CheckV2StoreAsync(passage, Token));
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => quorumGuard.V2Store.CheckAsync(passage, Token));
         await kubelet;
 
         Assert.Equal(("EtcdV2StoreInUse", old), (error.ErrorId, cluster.Host.Read(MemberSteps.ManifestPath)));
@@ -405,6 +405,6 @@ public sealed class QuorumGuardTests
     {
         DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, await quorumGuard.ObserveHostAsync(member, Token), KubeletRestart), Token);
         await work();
-        await quorumGuard.WaitForRecoveryAsync(passage, Token);
+        await quorumGuard.Recovery.WaitAsync(passage, Token);
     }
 }
