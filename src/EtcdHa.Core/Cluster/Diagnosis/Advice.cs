@@ -52,11 +52,17 @@ internal sealed class Advice(ClusterFacts facts)
 
     // While the cluster lacks data, any member may have the last copy of that data.
     private Proposal AskDuringDataLoss(Proposal proposal)
-        => proposal is { Condition: EtcdActionCondition.None, Members: [var member] }
-            && proposal.Request is RepairMemberRequest or RemoveMemberRequest or UninstallRequest
-            && facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
+    {
+        bool discardsData = proposal.Request is RepairMemberRequest or RemoveMemberRequest or UninstallRequest;
+        if (!discardsData || proposal is not { Condition: EtcdActionCondition.None, Members: [var member] })
+        {
+            return proposal;
+        }
+
+        return facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
             ? proposal.If(EtcdActionCondition.DataIsUnwanted, $"If the data of {member} is not needed")
             : proposal;
+    }
 
     private IEnumerable<Proposal> OrOtherTool(Proposal[] proposals)
         => ReadOnlyRule.ManagerOf(facts.Topology) is { } manager && proposals.Any(p => p.Request is { WorksOnReadOnlyCluster: false })
@@ -80,9 +86,11 @@ internal sealed class Advice(ClusterFacts facts)
         // A restore ignores a disagreement between the topology and the staging folder, because it generates a new token.
         bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
         EtcdError? refusal = isStale ? EtcdError.LocalStateStale : request.Refusal(facts)?.Id;
-        return refusal is null ? proposal
-            : refusal is EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped
-                ? Allowed(Commands.Refresh())
-            : null;
+        return refusal switch
+        {
+            null => proposal,
+            EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
+            _ => null,
+        };
     }
 }

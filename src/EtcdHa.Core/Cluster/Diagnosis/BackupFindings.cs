@@ -52,14 +52,11 @@ internal static class BackupFindings
             return [];
         }
 
-        return
-        [
-            advice.Finding(
-                BackupMissing, Warning, null,
-                newest is null ? "the backup folders have no verified backup of this cluster" : string.Create(
-                    CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC"),
-                TakeBackup(facts)),
-        ];
+        string evidence = newest is null
+            ? "the backup folders have no verified backup of this cluster"
+            : string.Create(
+                CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+        return [advice.Finding(BackupMissing, Warning, null, evidence, TakeBackup(facts))];
     }
 
     private static Proposal TakeBackup(ClusterFacts facts) => new Proposal("Take a backup.", "Backup-EtcdCluster")

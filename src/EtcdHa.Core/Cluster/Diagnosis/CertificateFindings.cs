@@ -85,26 +85,44 @@ internal static class CertificateFindings
         from host in advice.Facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
-        let id = problem.State switch
+        select OfApiServer(advice, host.Host, certificate, problem.State, problem.Text);
+
+    private static EtcdFinding OfApiServer(
+        Advice advice, string host, EtcdCertificateStatus certificate, EtcdCertificateState state, string problem)
+    {
+        EtcdFindingId id = state switch
         {
             EtcdCertificateState.Expiring => CertificateExpiring,
             EtcdCertificateState.Expired => CertificateExpired,
             _ => CertificateInvalid,
-        }
-        let renew = advice.Commands.OnCluster("Renew the API servers' client certificate.", RenewCmdlet, ClusterOperation.RenewCertificates)
-            .With("Name", KubeadmCertificates.ApiServerClientName)
-        let copy = new Proposal("Copy the CA and the client certificate to the control plane hosts.", "Copy-EtcdClientFiles")
+        };
+        EtcdFindingSeverity severity =
+            state is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions ? Warning : Critical;
+        string evidence = $"the API server's {certificate.Path} is {state}: {problem}";
+        if (id == CertificateInvalid)
         {
-            Request = new(ClusterOperation.ConfigureClients, []),
+            var copy = new Proposal("Copy the CA and the client certificate to the control plane hosts.", "Copy-EtcdClientFiles")
+            {
+                Request = new(ClusterOperation.ConfigureClients, []),
+            };
+            return advice.Finding(id, severity, host, evidence, copy);
         }
-        select advice.Finding(
-            id, problem.State is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions ? Warning : Critical, host.Host,
-            $"the API server's {certificate.Path} is {problem.State}: {problem.Text}",
-            id == CertificateInvalid ? [copy] : certificate.Name == KubeadmCertificates.CaName ? [] : [renew]);
+
+        Proposal renew = advice.Commands
+            .OnCluster("Renew the API servers' client certificate.", RenewCmdlet, ClusterOperation.RenewCertificates)
+            .With("Name", KubeadmCertificates.ApiServerClientName);
+        return advice.Finding(id, severity, host, evidence, certificate.Name == KubeadmCertificates.CaName ? [] : [renew]);
+    }
 
     private static EtcdFindingId? IdOf(ClusterFacts facts, DateTimeOffset notAfter)
-        => notAfter < facts.Now ? CertificateExpired
-            : notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
+    {
+        if (notAfter < facts.Now)
+        {
+            return CertificateExpired;
+        }
+
+        return notAfter < facts.Now + CertificateReview.ExpiryWarningPeriod ? CertificateExpiring : null;
+    }
 
     private static string Expiry(ClusterFacts facts, DateTimeOffset notAfter) => string.Create(
         CultureInfo.InvariantCulture,

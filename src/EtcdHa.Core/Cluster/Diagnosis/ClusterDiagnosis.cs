@@ -74,12 +74,24 @@ internal static class ClusterDiagnosis
     }
 
     public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
-        => findings.Any(f => f.Id is EtcdFindingId.QuorumLost or EtcdFindingId.SeparateClusters) ? EtcdClusterState.NoQuorum
-            : !facts.HasQuorum ? EtcdClusterState.Unknown
-            : findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical })
-                ? EtcdClusterState.AtRisk
-            : findings.Any(f => f.IsProblem) ? EtcdClusterState.Degraded
-            : EtcdClusterState.Ok;
+    {
+        if (findings.Any(f => f.Id is EtcdFindingId.QuorumLost or EtcdFindingId.SeparateClusters))
+        {
+            return EtcdClusterState.NoQuorum;
+        }
+
+        if (!facts.HasQuorum)
+        {
+            return EtcdClusterState.Unknown;
+        }
+
+        if (findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical }))
+        {
+            return EtcdClusterState.AtRisk;
+        }
+
+        return findings.Any(f => f.IsProblem) ? EtcdClusterState.Degraded : EtcdClusterState.Ok;
+    }
 
     /// <summary>Returns the actions of the findings that are problems, in order and without duplicates.</summary>
     public static IEnumerable<EtcdAction> NextSteps(IEnumerable<EtcdFinding> findings)

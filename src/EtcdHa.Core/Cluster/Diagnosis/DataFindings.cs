@@ -24,7 +24,8 @@ internal static class DataFindings
     public static ulong? Lag(ClusterFacts facts)
     {
         // While clients write, the applied index can exceed the Raft index, because etcd reads the applied index a moment later.
-        (ulong? newest, ulong? last) = (facts.Health.Max(h => h.RaftIndex), facts.Health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
+        ulong? newest = facts.Health.Max(h => h.RaftIndex);
+        ulong? last = facts.Health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex);
         return last > newest ? 0 : newest - last;
     }
 
@@ -77,7 +78,8 @@ internal static class DataFindings
 
     public static IEnumerable<EtcdFinding> OfDatabase(Advice advice)
     {
-        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        ClusterFacts facts = advice.Facts;
+        Proposals commands = advice.Commands;
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in the topology, unless you can delete unneeded keys.");
         Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
@@ -92,11 +94,14 @@ internal static class DataFindings
             };
             Proposal recoverLater = recover.After("Resolve the other problems first, so that all members are healthy and reachable.");
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
+            Proposal[] proposals = alarm switch
+            {
+                "NOSPACE" => [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext],
+                "CORRUPT" when isConsistent => [clear],
+                _ => [],
+            };
             yield return advice.Finding(
-                AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes",
-                alarm == "NOSPACE" ? [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext]
-                : alarm == "CORRUPT" && isConsistent ? [clear]
-                : []);
+                AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes", proposals);
         }
 
         if (Fullest(facts) is var (size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))

@@ -13,8 +13,8 @@ internal static class DriftFindings
         ClusterFacts facts = advice.Facts;
 
         // An unfinished operation makes the hosts differ on purpose, and an outdated topology has its own finding.
-        bool isUnfinished = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null
-            || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
+        bool isRotatingCa = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
+        bool isUnfinished = isRotatingCa || UnfinishedRule.IsUpgrading(facts) || facts.Migration is not null;
         bool isOutdated = facts.StagingError is not null || facts.IsOtherCluster || FreshnessRule.IdentityDifferences(facts).Any();
         if (isUnfinished || isOutdated)
         {

@@ -53,7 +53,8 @@ internal static class HostFindings
         ClusterFacts facts = advice.Facts;
         EtcdMember[] members = [.. facts.Members
             .Where(h => h.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New).Select(h => h.Member)];
-        if (members.Length == 0 || !advice.Facts.IsComplete || facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.NeedsRollback)
+        bool canDisable = facts.IsComplete && facts.Topology.ManagedBy == EtcdManager.EtcdHa;
+        if (members.Length == 0 || !canDisable || facts.NeedsRollback)
         {
             yield break;
         }
@@ -69,7 +70,8 @@ internal static class HostFindings
 
     private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)
     {
-        (ClusterFacts facts, EtcdMember member) = (advice.Facts, host.Member);
+        ClusterFacts facts = advice.Facts;
+        EtcdMember member = host.Member;
         bool isHealthy = facts.IsHealthy(member);
         Proposal Reinstall() => advice.Commands.InstallManifest(member).When(isHealthy && host.Etcd.IsKubeletRunning) with
         {

@@ -10,13 +10,7 @@ internal static class LocalStateFindings
     public static IEnumerable<EtcdFinding> Of(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        string? otherId = facts.IsOtherCluster ? facts.RunningClusterId : null;
-        string[] identity =
-        [
-            .. facts.StagingError is { } error ? [error.Message.TrimEnd('.')] : Array.Empty<string>(),
-            .. FreshnessRule.IdentityDifferences(facts).DefaultIfEmpty(
-                otherId is null ? null : $"the members have cluster ID {otherId}, which is not the topology's").OfType<string>(),
-        ];
+        string[] identity = IdentityDifferences(facts);
         if (identity.Length > 0)
         {
             yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), advice.Commands.Refresh());
@@ -59,6 +53,17 @@ internal static class LocalStateFindings
 
         return facts.Hosts.FirstOrDefault(h => h.ClusterId is not null
             && (facts.OwnerOf(h) == Ownership.Unknown || facts.Identity.HasSameIdAndCa(h.Identity)))?.Identity;
+    }
+
+    private static string[] IdentityDifferences(ClusterFacts facts)
+    {
+        List<string> differences = [.. FreshnessRule.IdentityDifferences(facts)];
+        if (differences.Count == 0 && facts is { IsOtherCluster: true, RunningClusterId: { } otherId })
+        {
+            differences.Add($"the members have cluster ID {otherId}, which is not the topology's");
+        }
+
+        return facts.StagingError is { } error ? [error.Message.TrimEnd('.'), .. differences] : [.. differences];
     }
 
     private static string Evidence(string[] differences)

@@ -35,17 +35,23 @@ internal static class MemberFindings
 
     private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
     {
-        (ClusterFacts facts, Proposals commands) = (advice.Facts, advice.Commands);
+        ClusterFacts facts = advice.Facts;
+        Proposals commands = advice.Commands;
         EtcdMemberStatus status = facts.StatusOf(member);
         InspectedHost? host = facts.HostOf(member);
         if (status.State == EtcdMemberState.Healthy)
         {
-            return NextStartRule.RunsWithDeletedData(facts.Topology, member, host?.Etcd)
-                ? Finding(
-                    MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDirectory}",
-                    Replace(advice, member, null).Where(p => p.Cmdlet == Proposals.RepairCmdlet && advice.IsAllowed(p)).DefaultIfEmpty(
-                        Proposals.Manual($"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member)))
-                : null;
+            if (!NextStartRule.RunsWithDeletedData(facts.Topology, member, host?.Etcd))
+            {
+                return null;
+            }
+
+            IEnumerable<Proposal> repairs =
+                Replace(advice, member, null).Where(p => p.Cmdlet == Proposals.RepairCmdlet && advice.IsAllowed(p));
+            Proposal backUp = Proposals.Manual($"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member);
+            return Finding(
+                MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDirectory}",
+                repairs.DefaultIfEmpty(backUp));
         }
 
         if (host is not null && facts.IsForeign(member))
@@ -117,9 +123,15 @@ internal static class MemberFindings
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
     private static string? WhyNewer(ClusterFacts facts, InspectedHost host)
     {
-        (long? own, long? cluster) = (host.Position?.Revision, facts.Comparison.Max(row => row.Revision));
-        return !facts.HasQuorum || facts.RoleOf(host) != HostRole.Leftover || own is null || own <= cluster ? null
-            : $"that data has revision {own}, {(cluster is null ? "and the cluster's is unknown" : "which is newer than the cluster's")}";
+        long? own = host.Position?.Revision;
+        long? cluster = facts.Comparison.Max(row => row.Revision);
+        bool isLeftover = facts.HasQuorum && facts.RoleOf(host) == HostRole.Leftover;
+        if (!isLeftover || own is null || own <= cluster)
+        {
+            return null;
+        }
+
+        return $"that data has revision {own}, {(cluster is null ? "and the cluster's is unknown" : "which is newer than the cluster's")}";
     }
 
     private static IEnumerable<Proposal> OfUnreachable(Advice advice, EtcdMember member)
@@ -135,21 +147,41 @@ internal static class MemberFindings
 
     private static IEnumerable<Proposal> Start(Advice advice, InspectedHost host)
     {
-        (Proposals commands, EtcdMember member) = (advice.Commands, host.Member);
-        Proposal start = host.Etcd.Own.Count > 0 ? Investigate(advice.Facts, member)
-            : !host.IsInstalled || CanResetManifest(advice, host) ? commands.InstallManifest(member)
-            : !host.Etcd.IsKubeletRunning ? Proposals.StartKubelet(member)
-            : commands.Start(member);
-        IEnumerable<Proposal> replace = Replace(advice, member, null);
+        EtcdMember member = host.Member;
+        Proposal start = FirstStep(advice, host);
+        Proposal[] replace = Replace(advice, member, null);
+        if (!advice.IsAllowed(start))
+        {
+            return advice.FirstAllowed([start, .. replace]);
+        }
+
+        if (host.Etcd.Stopped is not null)
+        {
+            return [start];
+        }
+
         bool hangs = host.Etcd.Own.Count > 0 && advice.Facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
-        return !advice.IsAllowed(start) ? advice.FirstAllowed([start, .. replace])
-            : host.Etcd.Stopped is not null ? [start]
-            :
-            [
-                start,
-                Proposals.Restart(member).When(hangs).If(ProblemPersists, $"If {member} still does not respond"),
-                .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
-            ];
+        return
+        [
+            start,
+            Proposals.Restart(member).When(hangs).If(ProblemPersists, $"If {member} still does not respond"),
+            .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
+        ];
+    }
+
+    private static Proposal FirstStep(Advice advice, InspectedHost host)
+    {
+        if (host.Etcd.Own.Count > 0)
+        {
+            return Investigate(advice.Facts, host.Member);
+        }
+
+        if (!host.IsInstalled || CanResetManifest(advice, host))
+        {
+            return advice.Commands.InstallManifest(host.Member);
+        }
+
+        return host.Etcd.IsKubeletRunning ? advice.Commands.Start(host.Member) : Proposals.StartKubelet(host.Member);
     }
 
     private static Proposal Investigate(ClusterFacts facts, EtcdMember member) => Proposals.Manual(
@@ -180,10 +212,17 @@ internal static class MemberFindings
         }
 
         // A learner blocks the repair of every other member, so it must not wait for them.
-        bool isGone = facts.HostOf(member) is null, isLearner = facts.View.Find(member) is { IsLearner: true };
-        bool mayOthersReturn = facts.Topology.Members.Where(m => m != member && !facts.IsForeign(m)).Any(m => facts.StatusOf(m).State
-            is EtcdMemberState.Stopped or EtcdMemberState.DataUnavailable || (!isGone && facts.HostOf(m) is null));
-        return mayOthersReturn && !isLearner ? [] :
+        bool isLearner = facts.View.Find(member) is { IsLearner: true };
+        bool isGone = facts.HostOf(member) is null;
+        bool MayReturn(EtcdMember other) => facts.StatusOf(other).State is EtcdMemberState.Stopped or EtcdMemberState.DataUnavailable
+            || (!isGone && facts.HostOf(other) is null);
+        bool mayOthersReturn = facts.Topology.Members.Where(m => m != member && !facts.IsForeign(m)).Any(MayReturn);
+        if (mayOthersReturn && !isLearner)
+        {
+            return [];
+        }
+
+        return
         [
             advice.Commands.Remove(member) with
             {
@@ -195,13 +234,19 @@ internal static class MemberFindings
 
     // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
     private static Proposal[] WithoutLock(ClusterFacts facts, EtcdMember member)
-        => facts.CanChange(member) || facts.View.Find(member)?.Id is not { } id
-            || facts.Unreachable.Any(facts.IsHealthy) ? [] :
+    {
+        if (facts.CanChange(member) || facts.View.Find(member)?.Id is not { } id || facts.Unreachable.Any(facts.IsHealthy))
+        {
+            return [];
+        }
+
+        return
         [
             Proposals.Manual(
                 $"Run 'etcdctl member remove {id}' on a healthy member, and then run Get-EtcdCluster again. EtcdHa cannot remove "
                 + $"{member} itself, because it cannot lock a majority of the hosts.", member),
         ];
+    }
 
     private static Proposal Unwanted(Advice advice, EtcdMember member)
         => advice.Commands.Remove(member).If(MemberIsUnwanted, "If the member is no longer needed");

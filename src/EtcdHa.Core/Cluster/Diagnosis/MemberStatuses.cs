@@ -61,13 +61,19 @@ internal static class MemberStatuses
         else if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
-            bool works = state is EtcdMemberState.Healthy or EtcdMemberState.CatchingUp;
-            state = danger is null || works ? state : EtcdMemberState.DataUnavailable;
-            data = danger is null ? data : EtcdDataOwner.Unknown;
-            danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
+            if (danger is not null)
+            {
+                bool works = state is EtcdMemberState.Healthy or EtcdMemberState.CatchingUp;
+                state = works ? state : EtcdMemberState.DataUnavailable;
+                data = EtcdDataOwner.Unknown;
+            }
+            else
+            {
+                danger = NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
+            }
         }
 
-        ulong? leads = view.Quorum.Members.Max(m => m.Health?.RaftIndex);
+        ulong? highestIndex = view.Quorum.Members.Max(m => m.Health?.RaftIndex);
         return new EtcdMemberStatus
         {
             Topology = view.Quorum.Topology,
@@ -76,12 +82,8 @@ internal static class MemberStatuses
             MemberId = entry?.Id,
             PeerUrls = entry?.PeerUrls ?? [],
             State = state,
-            Role = entry is null || !view.Quorum.IsMemberListKnown ? null
-                : entry.IsLearner ? EtcdMemberRole.Learner
-                : entry.IsLeader ? EtcdMemberRole.Leader
-                : entry.Health is { StatusError.Length: > 0 } ? null
-                : EtcdMemberRole.Follower,
-            Lag = entry?.Health?.RaftIndex is { } index ? leads - index : null,
+            Role = view.Quorum.IsMemberListKnown ? RoleOf(entry) : null,
+            Lag = entry?.Health?.RaftIndex is { } index ? highestIndex - index : null,
             Version = entry?.Health?.Version,
             Alarms = AlarmsOf(view.Quorum, entry),
             Container = host switch
@@ -96,6 +98,15 @@ internal static class MemberStatuses
             Reason = danger is null ? ReasonOf(state, entry, host, log) : Advice.AsEvidence(danger.Message),
         };
     }
+
+    private static EtcdMemberRole? RoleOf(EtcdQuorumMember? entry) => entry switch
+    {
+        null => null,
+        { IsLearner: true } => EtcdMemberRole.Learner,
+        { IsLeader: true } => EtcdMemberRole.Leader,
+        { Health.StatusError.Length: > 0 } => null,
+        _ => EtcdMemberRole.Follower,
+    };
 
     // An alarm and a comparison without a majority are findings of the whole cluster, so the member's own findings do not show them.
     private static EtcdMemberStatus WithData(EtcdMemberStatus status, ClusterFacts facts)
@@ -134,27 +145,67 @@ internal static class MemberStatuses
     // If the running cluster reports no IDs, fall back to the IDs computed from the topology. These are wrong for a member that joined
     // after the bootstrap.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
-        => host.DataIds is not { } ids ? host.Data.Owner
-            : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
-            : EtcdIds.Hex(ids.MemberId) == memberId ? EtcdDataOwner.ThisMember
-            : clusterId is null ? host.Data.Owner
-            : EtcdDataOwner.ThisCluster;
+    {
+        if (host.DataIds is not { } ids)
+        {
+            return host.Data.Owner;
+        }
 
-    // The first condition that holds decides.
+        if (clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId)
+        {
+            return EtcdDataOwner.AnotherCluster;
+        }
+
+        if (EtcdIds.Hex(ids.MemberId) == memberId)
+        {
+            return EtcdDataOwner.ThisMember;
+        }
+
+        return clusterId is null ? host.Data.Owner : EtcdDataOwner.ThisCluster;
+    }
+
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
-        => member is null ? EtcdMemberState.NotInTopology
-            : entry is null ? (data == EtcdDataOwner.ThisCluster ? EtcdMemberState.Removed : EtcdMemberState.NotAdded)
-            : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Healthy
-            : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
-            : host is null ? EtcdMemberState.Unknown
-            : !entry.HasStarted ? (host.MayRun ? EtcdMemberState.StartFailed : EtcdMemberState.NotStarted)
-            : host.DataIds is null || data is EtcdDataOwner.AnotherCluster
-                || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
-                || EtcdLog.ReportsDataLoss(log) ? EtcdMemberState.DataLost
-            : host.Stopped is not null ? EtcdMemberState.Stopped
-            : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
-            : EtcdMemberState.Down;
+    {
+        if (member is null)
+        {
+            return EtcdMemberState.NotInTopology;
+        }
+
+        if (entry is null)
+        {
+            return data == EtcdDataOwner.ThisCluster ? EtcdMemberState.Removed : EtcdMemberState.NotAdded;
+        }
+
+        if (ClusterView.IsHealthy(entry))
+        {
+            return entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Healthy : EtcdMemberState.CatchingUp;
+        }
+
+        if (host is null)
+        {
+            return EtcdMemberState.Unknown;
+        }
+
+        if (!entry.HasStarted)
+        {
+            return host.MayRun ? EtcdMemberState.StartFailed : EtcdMemberState.NotStarted;
+        }
+
+        bool hasOtherData = data == EtcdDataOwner.AnotherCluster || (data == EtcdDataOwner.ThisCluster && entry.Id is not null);
+        if (host.DataIds is null || hasOtherData || EtcdLog.ReportsDataLoss(log))
+        {
+            return EtcdMemberState.DataLost;
+        }
+
+        if (host.Stopped is not null)
+        {
+            return EtcdMemberState.Stopped;
+        }
+
+        bool runsWithoutResponding = entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0;
+        return runsWithoutResponding ? EtcdMemberState.Unknown : EtcdMemberState.Down;
+    }
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)
     {

@@ -35,9 +35,12 @@ internal static class NotCheckedFindings
             && !AccessFindings.IsAuthError(m.Health?.StatusError)
             && m.Health is not ({ MemberId: not null, Healthy: true } or { Alarms.Count: > 0 })))
         {
-            string reason = member.Health is { Error.Length: > 0 } failed ? failed.Error
-                : member.Health is { StatusError.Length: > 0 } refused ? refused.StatusError
-                : "the member did not return its status";
+            string reason = member.Health switch
+            {
+                { Error: { Length: > 0 } error } => error,
+                { StatusError: { Length: > 0 } refusal } => refusal,
+                _ => "the member did not return its status",
+            };
             yield return advice.Finding(CheckFailed, NotChecked, member.Name, $"alarms and the database size were not checked: {reason}");
         }
 

@@ -78,9 +78,12 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             _ => $"-{argument.Name} {CommandText.Argument((string)argument.Value)}",
         }));
         bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), CommandText.StagingName) == stagingPath;
-        return Cmdlet == Proposals.ImportCmdlet
-            ? $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}"
-            : CommandText.For(
-                topology, Cmdlet, isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim());
+        if (Cmdlet == Proposals.ImportCmdlet)
+        {
+            return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
+        }
+
+        string withStagingPath = isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim();
+        return CommandText.For(topology, Cmdlet, withStagingPath);
     }
 }

@@ -38,9 +38,7 @@ internal sealed class Proposals(ClusterFacts facts)
             DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
-            Helps = facts.AreHostsSkipped || facts.Hosts.Any(h => (facts.RespondingClusterId ?? h.ClusterId) == h.ClusterId
-                && (facts.OwnerOf(h) == Ownership.Ours || facts.RoleOf(h) == HostRole.Member
-                    || (!HasCa && Topology.ClusterId is null))),
+            Helps = facts.AreHostsSkipped || facts.Hosts.Any(CanRefreshFrom),
         };
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
     }
@@ -204,6 +202,17 @@ internal sealed class Proposals(ClusterFacts facts)
             DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
         };
         return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
+    }
+
+    private bool CanRefreshFrom(InspectedHost host)
+    {
+        if (facts.RespondingClusterId is { } responding && responding != host.ClusterId)
+        {
+            return false;
+        }
+
+        bool isClusterUnknown = !HasCa && Topology.ClusterId is null;
+        return facts.OwnerOf(host) == Ownership.Ours || facts.RoleOf(host) == HostRole.Member || isClusterUnknown;
     }
 
     private static string OneCopy(object member) => $"the copy of the data on {member}; the other members keep theirs";

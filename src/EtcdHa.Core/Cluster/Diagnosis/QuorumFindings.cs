@@ -22,10 +22,7 @@ internal static class QuorumFindings
     {
         ClusterFacts facts = advice.Facts;
         InspectedHost[] running = [.. facts.Hosts.Where(h => h.Etcd.Own.Count > 0)];
-        if (facts.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null
-            || facts.Hosts.Any(h => facts.RoleOf(h) is HostRole.Leftover or HostRole.Foreign)
-            || running.Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.RoleOf(h) == HostRole.Unknown)
-            || facts.Health.Any(h => h.ClusterId is not null && facts.ClusterId is null))
+        if (MayBeInstalled(facts, running))
         {
             return null;
         }
@@ -98,11 +95,28 @@ internal static class QuorumFindings
         }
 
         IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice);
+        if (!IsLost(facts.Quorum))
+        {
+            yield return advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery);
+            yield break;
+        }
+
         string reached = string.Join(", ", Reached(facts.Quorum).Select(m => m.Name));
-        yield return !IsLost(facts.Quorum) ? advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery)
-            : advice.Finding(
-                QuorumLost, Critical, null,
-                facts.Quorum.HasQuorum == false ? "quorum is lost" : $"{reached}: no leader, and no other member is reachable", recovery);
+        string evidence = facts.Quorum.HasQuorum == false ? "quorum is lost" : $"{reached}: no leader, and no other member is reachable";
+        yield return advice.Finding(QuorumLost, Critical, null, evidence, recovery);
+    }
+
+    private static bool MayBeInstalled(ClusterFacts facts, InspectedHost[] running)
+    {
+        if (facts.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null)
+        {
+            return true;
+        }
+
+        bool hasOtherData = facts.Hosts.Any(h => facts.RoleOf(h) is HostRole.Leftover or HostRole.Foreign);
+        bool runsOtherEtcd = running.Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.RoleOf(h) == HostRole.Unknown);
+        bool reportsUnknownId = facts.Health.Any(h => h.ClusterId is not null && facts.ClusterId is null);
+        return hasOtherData || runsOtherEtcd || reportsUnknownId;
     }
 
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)

@@ -67,9 +67,15 @@ internal static class RestoreAdvice
             .. RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts)).OrderBy(Position)
                 .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
         ];
-        return blocking.Length == 0 ? null
-            : blocking[^1].ClusterId != facts.ClusterId && facts.OwnerOf(blocking[^1]) == Ownership.Ours
-                && Survivors(facts).MaxBy(Position)!.ClusterId == blocking[^1].ClusterId ? advice.Commands.Refresh()
+        if (blocking is not [.., var newest])
+        {
+            return null;
+        }
+
+        bool wasRestoredElsewhere = newest.ClusterId != facts.ClusterId && facts.OwnerOf(newest) == Ownership.Ours
+            && Survivors(facts).MaxBy(Position)!.ClusterId == newest.ClusterId;
+        return wasRestoredElsewhere
+            ? advice.Commands.Refresh()
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
 
@@ -117,10 +123,16 @@ internal static class RestoreAdvice
 
         // The histories have diverged, so even a snapshot with a higher revision can lack the writes of the running members.
         Proposal WithWritesOfRunningMembers(Proposal restore)
-            => facts.ServesSeparateClusters
-                ? restore.If(EtcdActionCondition.DataIsUnwanted, "If the writes to the separate clusters are saved or not needed")
-            : facts.NeedsRollback ? restore with { DataLoss = $"{restore.DataLoss}, and the current data, which is saved as a snapshot" }
-            : restore;
+        {
+            if (facts.ServesSeparateClusters)
+            {
+                return restore.If(EtcdActionCondition.DataIsUnwanted, "If the writes to the separate clusters are saved or not needed");
+            }
+
+            return facts.NeedsRollback
+                ? restore with { DataLoss = $"{restore.DataLoss}, and the current data, which is saved as a snapshot" }
+                : restore;
+        }
     }
 
     private static bool IsDoubtful(ClusterFacts facts, InspectedHost host)
@@ -149,8 +161,12 @@ internal static class RestoreAdvice
         return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];
     }
 
-    private static bool Helps(ClusterHistory history, DataLoss? loss, KnownRevision copy)
-        => loss is null || (loss.HasOldData ? !copy.IsAfterDataLoss && copy.Revision > loss.Revision : !history.IsAfterLoss(copy));
+    private static bool Helps(ClusterHistory history, DataLoss? loss, KnownRevision copy) => loss switch
+    {
+        null => true,
+        { HasOldData: true } => !copy.IsAfterDataLoss && copy.Revision > loss.Revision,
+        _ => !history.IsAfterLoss(copy),
+    };
 
     // Returns the step that makes a backup usable if it is better than every source: a download, or a decryption.
     private static IEnumerable<Proposal> Unavailable(Advice advice, KnownRevision? best)

@@ -69,10 +69,14 @@ internal static class UnfinishedFindings
         bool hasAllOld = facts.HasQuorum && old.All(m => MemberListRule.Find(facts.Quorum, m) is not null);
         bool keeps = recorded.KeepsOldMembers && hasAllOld;
         Proposal finish = Move("Finish the migration", null);
+        string evidence = $"the migration to {string.Join(", ", recorded.NewMembers)} is unfinished";
+        if (facts.HasLeftOldMembers)
+        {
+            evidence += ". The old members are stopped. The new members were not checked, because the topology does not list them yet";
+        }
+
         return advice.Finding(
-            MigrationUnfinished, Warning, null,
-            $"the migration to {string.Join(", ", recorded.NewMembers)} is unfinished" + (facts.HasLeftOldMembers
-                ? ". The old members are stopped. The new members were not checked, because the topology does not list them yet" : ""),
+            MigrationUnfinished, Warning, null, evidence,
             Move("Resume the migration, and keep the old members", "KeepOldMembers").When(keeps),
             keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "If you are ready to remove the old members") : finish,
             Move("Undo the migration", "Undo").When(hasAllOld)

@@ -38,10 +38,12 @@ internal static class CertificateFault
         }
 
         // Do not match the host name against the common name. .NET does so by default, but Go, and therefore etcdctl, does not.
-        string? fault = InChain(chain, now, "server")
-            ?? (certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false)
-                ? null
-                : $"is not valid for {host} ({ValidFor(certificate)})");
+        string? fault = InChain(chain, now, "server");
+        if (fault is null && !certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
+        {
+            fault = $"is not valid for {host} ({ValidFor(certificate)})";
+        }
+
         return fault is null ? null : "server certificate " + RemoteText.Clean(fault);
     }
 
@@ -76,9 +78,9 @@ internal static class CertificateFault
         }
 
         // .NET checks the validity period of the last certificate in a chain only if that certificate is self-signed.
-        if (ValidityProblem(certificates, now.UtcDateTime) is { } outOfTime)
+        if (ValidityProblem(certificates, now.UtcDateTime) is { } validityProblem)
         {
-            return outOfTime;
+            return validityProblem;
         }
 
         if (found.HasFlag(X509ChainStatusFlags.NotValidForUsage))
@@ -109,7 +111,7 @@ internal static class CertificateFault
 
             if (certificate.NotBefore.ToUniversalTime() > now)
             {
-                return $"{(i == 0 ? "is" : of + "is")} not valid before {Utc(certificate.NotBefore)}";
+                return $"{of}is not valid before {Utc(certificate.NotBefore)}";
             }
         }
 

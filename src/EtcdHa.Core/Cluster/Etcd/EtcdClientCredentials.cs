@@ -59,19 +59,20 @@ internal sealed class EtcdClientCredentials : IDisposable
     internal X509Certificate2Collection Trust { get; }
 
     /// <summary>The client certificate with its private key.</summary>
-    internal X509Certificate2 Certificate { get; } = null!;
+    internal X509Certificate2 Certificate { get; }
 
     /// <summary>
     /// In this form, .NET always sends the client certificate. With the ClientCertificates option, .NET sends it only if the server lists
     /// its CA as acceptable.
     /// </summary>
-    internal SslStreamCertificateContext ClientCertificate { get; } = null!;
+    internal SslStreamCertificateContext ClientCertificate { get; }
 
     internal X509Certificate2Collection Intermediates => [.. _clientChain.Skip(1)];
 
     /// <summary>Releases the private key and the certificates. Connections that are still being opened may fail.</summary>
     public void Dispose()
     {
+        // Null if the constructor has failed.
         Certificate?.Dispose();
         foreach (X509Certificate2 certificate in _clientChain.Concat(Trust))
         {

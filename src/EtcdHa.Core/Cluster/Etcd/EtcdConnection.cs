@@ -229,7 +229,8 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
     internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
     {
-        (string host, int port) = (endpoint.Host, endpoint.ClientUrl.Port);
+        string host = endpoint.Host;
+        int port = endpoint.ClientUrl.Port;
         try
         {
             return await (endpoint.Dial ?? ConnectAsync)(host, port, cancellation);

@@ -9,8 +9,7 @@ internal sealed record EtcdEndpoint
     /// <exception cref="EtcdTopologyException"><c>EtcdClientUrlInvalid</c>: the URL is not https, or has a path, query or user.</exception>
     public EtcdEndpoint(Uri clientUrl, Func<string, int, CancellationToken, Task<Stream>>? dial = null)
     {
-        if (!clientUrl.IsAbsoluteUri || clientUrl.Scheme != Uri.UriSchemeHttps || clientUrl.PathAndQuery != "/"
-            || clientUrl.UserInfo.Length > 0 || clientUrl.Fragment.Length > 0)
+        if (!clientUrl.IsAbsoluteUri || clientUrl.Scheme != Uri.UriSchemeHttps || HasMoreThanHostAndPort(clientUrl))
         {
             throw new EtcdTopologyException(EtcdError.EtcdClientUrlInvalid, clientUrl.OriginalString) { Subject = clientUrl };
         }
@@ -28,4 +27,6 @@ internal sealed record EtcdEndpoint
 
     /// <summary>The host name or IP address in the client URL. An IPv6 address has no brackets.</summary>
     internal string Host => ClientUrl.IdnHost.Trim('[', ']');
+
+    private static bool HasMoreThanHostAndPort(Uri url) => url.PathAndQuery != "/" || url.UserInfo.Length > 0 || url.Fragment.Length > 0;
 }

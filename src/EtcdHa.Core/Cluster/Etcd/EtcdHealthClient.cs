@@ -42,26 +42,35 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             ReadOutcome outcome = await read;
             cancellationToken.ThrowIfCancellationRequested();
 
-            row = EtcdStatus.AddTo(
-                row with
-                {
-                    Took = outcome.Took,
-                    StatusError = refusal,
-                    HasQuorum = outcome is { Error: null, IsLearners: false } ? true : status is null ? null : false,
-                },
-                status);
+            bool? hasQuorum = outcome switch
+            {
+                { Error: null, IsLearner: false } => true,
+                _ when status is null => null,
+                _ => false,
+            };
+            row = EtcdStatus.AddTo(row with { Took = outcome.Took, StatusError = refusal, HasQuorum = hasQuorum }, status);
             if (outcome.Error is null)
             {
-                return !outcome.IsLearners ? await WithAlarmsAsync(row, connection, limit.Token, cancellationToken)
-                    : row.LeaderId is null ? row with { Error = NoLeader }
-                    : row with { Healthy = true };
+                if (outcome.IsLearner)
+                {
+                    return row.LeaderId is null ? row with { Error = NoLeader } : row with { Healthy = true };
+                }
+
+                return await WithAlarmsAsync(row, connection, limit.Token, cancellationToken);
             }
 
-            string? error = outcome.ConnectionBroke
-                ? await RefusalAsync(endpoint, credentials, limit.Token)
-                : outcome.TimedOut && status is { Leader: 0 } ? $"{outcome.Error} ({NoLeader})" : null;
+            string error = outcome.Error;
+            if (outcome.ConnectionBroke)
+            {
+                error = await RefusalAsync(endpoint, credentials, limit.Token) ?? error;
+            }
+            else if (outcome.TimedOut && status is { Leader: 0 })
+            {
+                error = $"{error} ({NoLeader})";
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
-            return row with { Error = error ?? outcome.Error };
+            return row with { Error = error };
         }
         catch (EtcdConnectionException error)
         {
@@ -126,17 +135,17 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 silence.CancelAfter(SnapshotIdleTimeout);
                 using AsyncServerStreamingCall<SnapshotResponse> snapshot = connection.Maintenance.Snapshot(
                     new SnapshotRequest(), cancellationToken: silence.Token);
-                long came = 0;
+                long received = 0;
                 while (await snapshot.ResponseStream.MoveNext(silence.Token))
                 {
                     silence.CancelAfter(SnapshotIdleTimeout);
                     SnapshotResponse part = snapshot.ResponseStream.Current;
                     await destination.WriteAsync(part.Blob.Memory, limit);
-                    came += part.Blob.Length;
-                    progress?.Invoke(came, came + (long)part.RemainingBytes);
+                    received += part.Blob.Length;
+                    progress?.Invoke(received, received + (long)part.RemainingBytes);
                 }
 
-                return came;
+                return received;
             },
             cancellationToken);
 
@@ -168,16 +177,19 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
         catch (EtcdConnectionException error)
         {
-            (reason, cause) = (error.Message, error);
+            reason = error.Message;
+            cause = error;
         }
         catch (OperationCanceledException error)
         {
-            (reason, cause) = ($"{ConnectionFault.TooLate} ({what})", error);
+            reason = $"{ConnectionFault.TooLate} ({what})";
+            cause = error;
         }
         catch (RpcException error)
         {
             string? refusal = IsTransport(error) ? await RefusalAsync(endpoint, credentials, limit.Token) : null;
-            (reason, cause) = (refusal ?? Text(error), error);
+            reason = refusal ?? Text(error);
+            cause = error;
         }
 
         cancellationToken.ThrowIfCancellationRequested();
@@ -206,12 +218,12 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 try
                 {
                     await connection.Kv.RangeAsync(request, cancellationToken: cancellation);
-                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
+                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearner: request.Serializable);
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
                 {
                     // "Permission denied" counts as healthy, because etcd needs a quorum to check the permission.
-                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
+                    return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearner: request.Serializable);
                 }
                 catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
                 {
@@ -247,7 +259,13 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             await read.WaitAsync(late, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return !read.IsCompleted && await StatusAsync(connection, cancellation) is { Status: not null } second ? second : first;
+        if (read.IsCompleted)
+        {
+            return first;
+        }
+
+        StatusOutcome second = await StatusAsync(connection, cancellation);
+        return second.Status is null ? first : second;
     }
 
     private static async Task<StatusOutcome> StatusAsync(EtcdConnection connection, CancellationToken cancellation)
@@ -308,5 +326,5 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private readonly record struct StatusOutcome(StatusResponse? Status, string Refusal = "");
 
     private readonly record struct ReadOutcome(
-        TimeSpan Took, string? Error, bool TimedOut = false, bool ConnectionBroke = false, bool IsLearners = false);
+        TimeSpan Took, string? Error, bool TimedOut = false, bool ConnectionBroke = false, bool IsLearner = false);
 }

@@ -73,7 +73,12 @@ internal static class EtcdHealthText
         const long minute = 60_000_000_000;
         Int128 minutes = nanoseconds / minute;
         string seconds = Decimal(nanoseconds % minute, 1_000_000_000) + "s";
-        return minutes == 0 ? seconds : minutes < 60 ? $"{minutes}m{seconds}" : $"{minutes / 60}h{minutes % 60}m{seconds}";
+        if (minutes == 0)
+        {
+            return seconds;
+        }
+
+        return minutes < 60 ? $"{minutes}m{seconds}" : $"{minutes / 60}h{minutes % 60}m{seconds}";
     }
 
     private static string Decimal(Int128 value, long unit)

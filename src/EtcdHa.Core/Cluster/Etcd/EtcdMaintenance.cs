@@ -59,7 +59,8 @@ internal static class EtcdMaintenance
             while (found.Count < Most && await FirstAsync() is { } key)
             {
                 string text = key.ToStringUtf8();
-                int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
+                int firstSegmentEnd = text.IndexOf('/', Math.Min(text.Length, 1));
+                int end = text.IndexOf('/', Math.Min(text.Length, firstSegmentEnd + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
                 // To skip all keys under "prefix/", continue at "prefix0", because '0' sorts directly after '/'. To skip a key without a

@@ -76,7 +76,8 @@ internal static class EtcdStatus
     // Null if no downgrade is enabled. etcd may still report a target version after a downgrade was canceled or completed.
     private static string? DowngradeTarget(ByteString downgrade)
     {
-        (bool isEnabled, string? version) = (false, null);
+        bool isEnabled = false;
+        string? version = null;
         using CodedInputStream input = downgrade.CreateCodedInput();
         while (input.ReadTag() is var tag and not 0)
         {

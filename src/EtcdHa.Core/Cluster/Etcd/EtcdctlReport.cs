@@ -19,7 +19,12 @@ internal static class EtcdctlReport
         var members = rows.Select(row => (Row: row, Id: MemberId(row)))
             .OrderBy(m => ulong.TryParse(m.Id, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong id) ? id : ulong.MaxValue);
         int healthy = rows.Count(row => row.Healthy);
-        string cluster = healthy == 0 ? "unavailable" : healthy == rows.Count ? "healthy" : "degraded";
+        string cluster = healthy switch
+        {
+            0 => "unavailable",
+            _ when healthy == rows.Count => "healthy",
+            _ => "degraded",
+        };
         string[] lines = [.. members.SelectMany(m => MemberLines(m.Row, m.Id)), $"cluster is {cluster}"];
         return new EtcdHealthReport
         {
@@ -93,7 +98,8 @@ internal static class EtcdctlReport
     private static string Json(IEnumerable<EtcdEndpointHealth> rows) => "[" + string.Join(',', rows.Select(row =>
     {
         string error = EtcdHealthText.Error(row);
-        (string endpoint, string took) = (GoJson.String(row.Endpoint), GoJson.String(EtcdHealthText.Duration(row.Took)));
+        string endpoint = GoJson.String(row.Endpoint);
+        string took = GoJson.String(EtcdHealthText.Duration(row.Took));
         return $"{{\"endpoint\":{endpoint},\"health\":{GoJson.Boolean(row.Healthy)},\"took\":{took}"
             + (error.Length == 0 ? "}" : $",\"error\":{GoJson.String(error)}}}");
     })) + "]";

@@ -25,7 +25,7 @@ internal sealed class HealthProbe(
     // Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _needsTunnel = new(StringComparer.Ordinal);
 
     /// <summary>Checks the health of one member. An unreachable host produces an unhealthy result, not an exception.</summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
@@ -213,7 +213,7 @@ internal sealed class HealthProbe(
         EtcdTopology topology, EtcdMember member, Func<EtcdEndpoint, Task<T>> call, CancellationToken cancellationToken)
     {
         var url = new Uri(member.ClientUrl(topology));
-        if (through is null || (directFirst && !_closedToUs.ContainsKey(member.Name)))
+        if (through is null || (directFirst && !_needsTunnel.ContainsKey(member.Name)))
         {
             return await call(new EtcdEndpoint(url));
         }
@@ -226,7 +226,7 @@ internal sealed class HealthProbe(
         EtcdTopology topology, EtcdMember host, Uri url, EtcdAccess access, CancellationToken cancellationToken)
     {
         EtcdEndpointHealth? direct = null;
-        if (through is null || (directFirst && !_closedToUs.ContainsKey(host.Name)))
+        if (through is null || (directFirst && !_needsTunnel.ContainsKey(host.Name)))
         {
             TimeSpan time = through is null || access.Timeout < DirectTimeout ? access.Timeout : DirectTimeout;
             direct = await client.CheckAsync(new EtcdEndpoint(url), access.Credentials, time, cancellationToken);
@@ -239,7 +239,7 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth other = await QueryThroughAsync(topology, host, url, access, cancellationToken);
         if (direct is not null && other.MemberId is not null)
         {
-            _closedToUs[host.Name] = true;
+            _needsTunnel[host.Name] = true;
         }
 
         return other.MemberId is null && direct is not null ? direct : other;
@@ -260,9 +260,12 @@ internal sealed class HealthProbe(
             await using ISshTransport connection = await through!.ConnectAsync(target, limit.Token);
             TimeSpan left = access.Timeout - Stopwatch.GetElapsedTime(start);
             EtcdEndpoint endpoint = new(url, connection.ConnectAsync);
-            EtcdEndpointHealth row = left > TimeSpan.Zero
-                ? await client.CheckAsync(endpoint, access.Credentials, left, cancellationToken)
-                : throw new OperationCanceledException();
+            if (left <= TimeSpan.Zero)
+            {
+                throw new OperationCanceledException();
+            }
+
+            EtcdEndpointHealth row = await client.CheckAsync(endpoint, access.Credentials, left, cancellationToken);
             return row with { From = host };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

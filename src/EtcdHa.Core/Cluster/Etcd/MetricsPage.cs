@@ -33,9 +33,9 @@ internal sealed class MetricsPage
     /// <summary>
     /// The period that the counters cover: since the earlier scrape, or else since etcd started. Null if neither time is known.
     /// </summary>
-    public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
-        : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
-        : null;
+    public TimeSpan? CountedPeriod => At - (_earlier?.At ?? StartedAt);
+
+    private DateTimeOffset? StartedAt => Gauge(StartTime) is { } start ? DateTimeOffset.UnixEpoch.AddSeconds(start) : null;
 
     /// <summary>Returns the value of a gauge; null if this etcd does not report the metric.</summary>
     public double? Gauge(string name) => _values.TryGetValue(name, out double value) ? value : null;

@@ -121,7 +121,8 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
             bytes = bytes[used..];
             if (_headerBytes == HeaderLength && _bodyBytesLeft == 0)
             {
-                (_headerBytes, _hasRecord) = (0, true);
+                _headerBytes = 0;
+                _hasRecord = true;
             }
         }
     }

@@ -27,7 +27,13 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     public void Reset() => _last = null;
 
     /// <summary>Records a requested leadership transfer, so that its new Raft term does not count as instability.</summary>
-    public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
+    public void LeaderWasMoved(string toId)
+    {
+        if (_last is { } last)
+        {
+            _last = (last.View with { SuccessorId = toId }, last.At);
+        }
+    }
 
     /// <param name="disrupted">The members that are about to be stopped or restarted. Their hosts are always inspected. The other hosts are
     /// inspected only if a member does not respond promptly.</param>
@@ -94,15 +100,24 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         };
     }
 
-    private static IEnumerable<string> Problems(
-        IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders) =>
-    [
-        .. isListKnown ? [] : (string[])["no member returned the member list; the topology's members are shown instead"],
-        .. members.Where(m => !ClusterView.IsHealthy(m)).Select(m => $"{m.DisplayName}: {m.Reason}"),
-        .. members.Where(m => m.Member is null).Select(m => $"{m.Name} is a cluster member but is not in the topology"),
-        .. leaders.Length < 2 ? [] : (string[])["the members do not agree on the leader and the Raft term"],
-        .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
-    ];
+    private static List<string> Problems(IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders)
+    {
+        List<string> problems = [];
+        if (!isListKnown)
+        {
+            problems.Add("no member returned the member list; the topology's members are shown instead");
+        }
+
+        problems.AddRange(members.Where(m => !ClusterView.IsHealthy(m)).Select(m => $"{m.DisplayName}: {m.Reason}"));
+        problems.AddRange(members.Where(m => m.Member is null).Select(m => $"{m.Name} is a cluster member but is not in the topology"));
+        if (leaders.Length > 1)
+        {
+            problems.Add("the members do not agree on the leader and the Raft term");
+        }
+
+        problems.AddRange(members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"));
+        return problems;
+    }
 
     // Matches the entry to a topology member by, in this order: the peer URL, the name, the ID that each endpoint reports, and the --name
     // flag on each host. Two endpoints that report the same ID count as one member.
@@ -119,16 +134,25 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
         // Also try the client URL from the member list. While a member's address is being changed, the member keeps its old URL until it
         // restarts.
-        if (row?.MemberId is null && entry.ClientUrls.Count > 0
-            && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
+        if (row?.MemberId is null && HasUncheckedUrl(entry, row))
         {
             EtcdEndpointHealth listed = await health.CheckAsync(topology, entry, cancellationToken);
-            listed = listed.MemberId is { } id && id != entry.Id && listed.ClusterId == clusterId ? WrongMemberResult(listed) : listed;
-            row = row is null || listed.MemberId is not null ? listed : row;
+            if (listed.MemberId is { } id && id != entry.Id && listed.ClusterId == clusterId)
+            {
+                listed = WrongMemberResult(listed);
+            }
+
+            if (row is null || listed.MemberId is not null)
+            {
+                row = listed;
+            }
         }
 
         return Of(member, entry, row ?? NeverStartedResult(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
+
+    private bool HasUncheckedUrl(EtcdClusterMember entry, EtcdEndpointHealth? row)
+        => entry.ClientUrls.Count > 0 && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology)));
 
     // Another member can answer if several members advertise the same URL, such as that of a load balancer.
     private static EtcdEndpointHealth WrongMemberResult(EtcdEndpointHealth row) => new()
@@ -157,10 +181,10 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         HostEtcd? host = seen.GetValueOrDefault(member.Name);
         EtcdQuorumMember found = Of(member, null, row, host, clusterId);
         bool isForeign = hosts?.IsForeign(member) == true || (IdOf(host) is { } id && id != topology.ClusterId);
-        return found.ServingState == EtcdServingState.Unknown && isForeign
-            && seen.Values.Select(IdOf).OfType<string>().Contains(topology.ClusterId)
-                ? found with { ServingState = EtcdServingState.NotServing }
-                : found;
+        bool isClusterOnAnyHost = seen.Values.Select(IdOf).OfType<string>().Contains(topology.ClusterId);
+        return found.ServingState == EtcdServingState.Unknown && isForeign && isClusterOnAnyHost
+            ? found with { ServingState = EtcdServingState.NotServing }
+            : found;
 
         static string? IdOf(HostEtcd? host) => host?.DataIds is { } data ? EtcdIds.Hex(data.ClusterId) : null;
     }
@@ -168,14 +192,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     private EtcdQuorumMember Of(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
-        string stopped = $"stopped by {(topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Move-EtcdCluster")}";
-        (EtcdServingState service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
-                ? (EtcdServingState.NotServing, $"the member belongs to another cluster (cluster ID {other})")
-            : row.HasQuorum == true ? (EtcdServingState.Serving, "")
-            : row.HasQuorum == false ? (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
-            : host is { Own.Count: 0 }
-                ? (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : stopped)
-            : (EtcdServingState.Unknown, row.Error);
+        (EtcdServingState state, string reason) = StateOf(row, host, clusterId);
         return new EtcdQuorumMember
         {
             Name = entry switch { null => member!.Name, { Name.Length: 0 } => entry.Id, _ => entry.Name },
@@ -184,21 +201,54 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             PeerUrls = entry?.PeerUrls ?? [],
             LacksClientUrl = entry is { ClientUrls.Count: 0 },
             IsLearner = entry?.IsLearner ?? row.IsLearner ?? false,
-            IsLeader = row.IsLeader == true && service == EtcdServingState.Serving,
-            ServingState = service,
+            IsLeader = row.IsLeader == true && state == EtcdServingState.Serving,
+            ServingState = state,
             Reason = reason,
             Health = row,
         };
     }
 
+    private (EtcdServingState State, string Reason) StateOf(EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
+    {
+        if (clusterId is not null && row.ClusterId is { } other && other != clusterId)
+        {
+            return (EtcdServingState.NotServing, $"the member belongs to another cluster (cluster ID {other})");
+        }
+
+        if (row.HasQuorum == true)
+        {
+            return (EtcdServingState.Serving, "");
+        }
+
+        if (row.HasQuorum == false)
+        {
+            return (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error);
+        }
+
+        if (host is { Own.Count: 0 })
+        {
+            string cmdlet = topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Move-EtcdCluster";
+            return (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : $"stopped by {cmdlet}");
+        }
+
+        return (EtcdServingState.Unknown, row.Error);
+    }
+
     // A host that cannot be inspected gets no entry, and the quorum guard treats it as unsafe.
     private Task ObserveHostAsync(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
-        => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>
+    {
+        if (hosts is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        return Task.WhenAll(members.Select(async member =>
         {
             if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken) is { } host)
             {
                 seen[member.Name] = host;
             }
         }));
+    }
 }

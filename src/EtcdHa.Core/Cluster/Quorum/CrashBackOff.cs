@@ -36,17 +36,21 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     /// Call this repeatedly while waiting for the member. It queries the host at most every few seconds, and restarts the kubelet at most
     /// once per attempt, because a further crash means that etcd has a real problem.
     /// </summary>
-    public Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
-        => _checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval
-            ? ClearAsync(member, cancellationToken)
-            : Task.CompletedTask;
+    public async Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        if (_checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval)
+        {
+            await ClearAsync(member, cancellationToken);
+        }
+    }
 
     /// <summary>A failure is only a warning, so that the caller can still wait for the member or roll back.</summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         try
         {
-            bool isCleared = !string.IsNullOrEmpty(await hosts.TryQueryAsync(member, Query, QueryTime, cancellationToken))
+            string? backOff = await hosts.TryQueryAsync(member, Query, QueryTime, cancellationToken);
+            bool isCleared = !string.IsNullOrEmpty(backOff)
                 && await TryClearAsync(await hosts.OpenAsync(member, cancellationToken), topology, member, log, cancellationToken);
             _checkedAt[member.Name] = isCleared ? null : clock.GetTimestamp();
         }

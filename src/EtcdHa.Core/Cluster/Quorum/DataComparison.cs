@@ -79,11 +79,14 @@ internal static class DataComparison
     /// <summary>
     /// Like <see cref="CheckAsync"/>, but skipped if the members run different etcd versions, which compute different hashes.
     /// </summary>
-    public static Task CheckOfOneVersionAsync(
+    public static async Task CheckOfOneVersionAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
-        => view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1
-            ? CheckAsync(health, view, warn, cancellationToken)
-            : Task.CompletedTask;
+    {
+        if (view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1)
+        {
+            await CheckAsync(health, view, warn, cancellationToken);
+        }
+    }
 
     /// <summary>
     /// Checks the data of healthy members that were just started on an existing data directory. Skipped if the members run different etcd
@@ -104,12 +107,15 @@ internal static class DataComparison
             .Where(row => healthy.Any(m => m.Name == row.Name) && started.Any(m => m.Name == row.Member?.Name));
         foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Consistent))
         {
-            warn(row.State == EtcdDataState.Unknown
-                ? $"{row.Name}: its data could not be compared with the other members' data ({row.Reason}). Run Get-EtcdMember."
-                : throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
+            if (row.State != EtcdDataState.Unknown)
+            {
+                throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
                 {
                     Subject = view.Quorum.Topology,
-                });
+                };
+            }
+
+            warn($"{row.Name}: its data could not be compared with the other members' data ({row.Reason}). Run Get-EtcdMember.");
         }
     }
 
@@ -166,13 +172,19 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
+        if (behind.Length == 0)
+        {
+            return rows;
+        }
+
         // The outdated members must not win by majority, because the others may hold the only good copy.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
-        return behind.Length == 0 ? rows
-            : [.. rows.Select(r => r.Hash is null ? r
-                : !isMinority ? r with { State = EtcdDataState.NoMajority }
-                : behind.Contains(r.Name) ? r with { State = EtcdDataState.Inconsistent }
-                : r)];
+        if (!isMinority)
+        {
+            return [.. rows.Select(r => r.Hash is null ? r : r with { State = EtcdDataState.NoMajority })];
+        }
+
+        return [.. rows.Select(r => r.Hash is not null && behind.Contains(r.Name) ? r with { State = EtcdDataState.Inconsistent } : r)];
     }
 
     // The majority is counted from all members, including those that did not respond.
@@ -182,16 +194,15 @@ internal static class DataComparison
         uint? majorityHash = hashes.Length == 1
             ? hashes[0]
             : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
-        return
-        [
-            .. rows.Select(r => r with
-            {
-                State = r.Hash is null ? EtcdDataState.Unknown
-                    : majorityHash is null ? EtcdDataState.NoMajority
-                    : r.Hash == majorityHash ? EtcdDataState.Consistent
-                    : EtcdDataState.Inconsistent,
-            }),
-        ];
+        return [.. rows.Select(r => r with { State = StateOf(r.Hash) })];
+
+        EtcdDataState StateOf(uint? hash) => hash switch
+        {
+            null => EtcdDataState.Unknown,
+            _ when majorityHash is null => EtcdDataState.NoMajority,
+            _ when hash == majorityHash => EtcdDataState.Consistent,
+            _ => EtcdDataState.Inconsistent,
+        };
     }
 
     private static Task<EtcdDataComparison[]> QueryAsync(

@@ -17,7 +17,8 @@ internal sealed class DisruptionGate(
     {
         TimeSpan timeout = settings.HealthTimeout + settings.StabilityPeriod;
         Poll poll = polls.Start(timeout);
-        (bool hasMoved, bool isReported) = (false, false);
+        bool hasMoved = false;
+        bool isReported = false;
         while (true)
         {
             ClusterView view = await observer.ObserveAsync(disruption.Members, cancellationToken);
@@ -44,7 +45,8 @@ internal sealed class DisruptionGate(
                     { Subject = leader };
                 }
 
-                observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
+                string newLeaderId = await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken);
+                observer.LeaderWasMoved(newLeaderId);
                 hasMoved = true;
             }
             else if (decision.Verdict == EtcdQuorumVerdict.Deny || poll.IsExpired)

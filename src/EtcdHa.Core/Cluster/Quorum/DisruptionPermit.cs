@@ -22,7 +22,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
         && Encoding.UTF8.GetString(file.Content.Span) == (Before.Manifest ?? Before.Stopped);
 
-    public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
-        && !(Change is { ChangesContent: true, Step: FileStep file } && Before.Manifest is { } old
-            && ManifestDifference.IsSamePod(old, Encoding.UTF8.GetString(file.Content.Span)));
+    public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd && !RewritesSamePod;
+
+    private bool RewritesSamePod => Change is { ChangesContent: true, Step: FileStep file } && Before.Manifest is { } old
+        && ManifestDifference.IsSamePod(old, Encoding.UTF8.GetString(file.Content.Span));
 }

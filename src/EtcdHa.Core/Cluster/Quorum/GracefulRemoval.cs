@@ -20,7 +20,8 @@ internal sealed class GracefulRemoval(
     public async Task<ClusterView> RemoveAsync(
         EtcdMember member, string id, CancellationToken cancellationToken, IMemberService? service = null)
     {
-        (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumAction.Remove, member));
+        var change = new MemberRemoved(id);
+        var removal = new Disruption(EtcdQuorumAction.Remove, member);
         if (!await StopBeforeRemovalAsync(member, id, removal, service, cancellationToken))
         {
             return await guard.ChangeMembersAsync(change, removal, cancellationToken);
@@ -38,8 +39,14 @@ internal sealed class GracefulRemoval(
             log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
             try
             {
-                await (service is not null ? guard.StartAsync(member, service, cancellationToken)
-                    : MemberStop.StartAsync(guard, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken));
+                if (service is not null)
+                {
+                    await guard.StartAsync(member, service, cancellationToken);
+                }
+                else
+                {
+                    await MemberStop.StartAsync(guard, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
+                }
             }
             catch (EtcdHaException e)
             {
@@ -53,8 +60,8 @@ internal sealed class GracefulRemoval(
     private async Task<bool> StopBeforeRemovalAsync(
         EtcdMember member, string id, Disruption removal, IMemberService? service, CancellationToken cancellationToken)
     {
-        if ((await guard.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
-            || found.Id != id)
+        EtcdQuorumMember? found = (await guard.ObserveAsync([], cancellationToken)).Find(member);
+        if (found is not { ServingState: EtcdServingState.Serving } || found.Id != id)
         {
             return false;
         }
@@ -67,8 +74,16 @@ internal sealed class GracefulRemoval(
             {
                 HostSession session = await hosts.OpenAsync(member, cancellationToken);
                 await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
-                await (service?.StopAsync(cancellationToken) ?? MemberStop.TakeManifestOutAsync(
-                    session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken));
+                if (service is not null)
+                {
+                    await service.StopAsync(cancellationToken);
+                }
+                else
+                {
+                    await MemberStop.TakeManifestOutAsync(
+                        session, topology, member, view.Hosts[member.Name], mayBeCrashing: false, cancellationToken);
+                }
+
                 return true;
             }
         }

@@ -30,13 +30,24 @@ internal static class IdentityRule
         // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
-        string[] changed =
-        [
-            .. DirectoryFlags.Where(name => now[name] != then[name] && !(host.Own is [{ HoldsData: true }] && name == "data-dir")),
-            .. now["name"] == then["name"] || entry?.Name == then["name"] || isRenamed ? Array.Empty<string>() : ["name"],
-            .. now[PeerUrls] == then[PeerUrls] || entry?.PeerUrls.Contains(then[PeerUrls]) == true ? Array.Empty<string>() : [PeerUrls],
-            .. Set(now[Cluster]).SetEquals(Set(then[Cluster])) || MatchesMemberList(view, entry, then) ? Array.Empty<string>() : [Cluster],
-        ];
+
+        List<string> changed =
+            [.. DirectoryFlags.Where(name => now[name] != then[name] && !(host.Own is [{ HoldsData: true }] && name == "data-dir"))];
+        if (now["name"] != then["name"] && entry?.Name != then["name"] && !isRenamed)
+        {
+            changed.Add("name");
+        }
+
+        if (now[PeerUrls] != then[PeerUrls] && entry?.PeerUrls.Contains(then[PeerUrls]) != true)
+        {
+            changed.Add(PeerUrls);
+        }
+
+        if (!Set(now[Cluster]).SetEquals(Set(then[Cluster])) && !MatchesMemberList(view, entry, then))
+        {
+            changed.Add(Cluster);
+        }
+
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 

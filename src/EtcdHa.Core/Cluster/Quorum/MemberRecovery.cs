@@ -72,9 +72,12 @@ internal sealed class MemberRecovery(
     /// <see cref="OperationSettings.StabilityPeriod"/>.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
-    public Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken) => AwaitProcessAsync(
-        permit.Member, permit.CanBecomeHealthy && !permit.Before.HasExited ? TimeSpan.Zero : settings.StabilityPeriod, permit.AllowedAt,
-        cancellationToken);
+    public Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
+    {
+        bool isConfirmedByHealthCheck = permit.CanBecomeHealthy && !permit.Before.HasExited;
+        TimeSpan stabilityPeriod = isConfirmedByHealthCheck ? TimeSpan.Zero : settings.StabilityPeriod;
+        return AwaitProcessAsync(permit.Member, stabilityPeriod, permit.AllowedAt, cancellationToken);
+    }
 
     /// <summary>Waits until one etcd process of a member has run for <paramref name="stabilityPeriod"/>.</summary>
     /// <param name="since">A timestamp. The error quotes only the crashes after it.</param>
@@ -82,13 +85,19 @@ internal sealed class MemberRecovery(
     public async Task<EtcdProcess> AwaitProcessAsync(
         EtcdMember member, TimeSpan stabilityPeriod, long since, CancellationToken cancellationToken)
     {
-        (EtcdProcess? Process, long Since) seen = (null, 0);
+        EtcdProcess? seen = null;
+        long seenSince = 0;
         Poll poll = _polls.Start(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
             EtcdProcess? now = (await guard.ObserveHostAsync(member, cancellationToken)).Own is [{ } own, ..] ? own : null;
-            seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
-            if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
+            if (now is null || seen?.IsSame(now) != true)
+            {
+                seen = now;
+                seenSince = clock.GetTimestamp();
+            }
+
+            if (now is not null && clock.GetElapsedTime(seenSince) >= stabilityPeriod)
             {
                 return now;
             }
@@ -119,8 +128,8 @@ internal sealed class MemberRecovery(
             if (poll.IsExpired)
             {
                 string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
-                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
-                    : logErrors.Length > 0 ? logErrors : "the kubelet did not start etcd";
+                string whyNotStarted = logErrors.Length > 0 ? logErrors : "the kubelet did not start etcd";
+                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd" : whyNotStarted;
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
@@ -142,7 +151,7 @@ internal sealed class MemberRecovery(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.HealthyPeriod;
-        HashSet<string> served =
+        HashSet<string> healthyBefore =
             [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
         Poll poll = _polls.Start(settings.HealthTimeout + stabilityPeriod);
         while (true)
@@ -152,7 +161,7 @@ internal sealed class MemberRecovery(
             EtcdQuorumMember[] missing =
             [
                 .. now.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)
-                    && (m.Member?.Name == member.Name || served.Contains(m.Name))),
+                    && (m.Member?.Name == member.Name || healthyBefore.Contains(m.Name))),
             ];
             string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
@@ -224,8 +233,8 @@ internal sealed class MemberRecovery(
                 return false;
             }
 
-            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
-            if (!mayServe || settings.MayLoseQuorum || QuorumRule.Decide(restart, now, TimeSpan.Zero).IsAllowed)
+            bool mayBeHealthy = now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
+            if (!mayBeHealthy || settings.MayLoseQuorum || QuorumRule.Decide(restart, now, TimeSpan.Zero).IsAllowed)
             {
                 string? version = now.Endpoint is { } endpoint
                     ? await health.ClusterVersionAsync(topology, endpoint, cancellationToken) : null;

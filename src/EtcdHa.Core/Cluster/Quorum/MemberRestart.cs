@@ -36,7 +36,8 @@ internal static class MemberRestart
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         string stop = MoveAsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, StopTimeout, isForGood: false);
-        (string script, TimeSpan longer) = (stop + "back\n", TimeSpan.Zero);
+        string script = stop + "back\n";
+        TimeSpan longer = TimeSpan.Zero;
         if (tools is not null)
         {
             longer = OfflineDefragmentation.Time;
@@ -117,8 +118,8 @@ internal static class MemberRestart
 
         if (answer.ExitCode == MoveAsideScript.StillRunning)
         {
-            (string host, string data) = (session.HostName, topology.DataDirectory);
-            throw new EtcdHostException(EtcdError.EtcdStopTimeout, host, StopTimeout.TotalSeconds, data, "the kubelet is running")
+            throw new EtcdHostException(
+                EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDirectory, "the kubelet is running")
             {
                 Subject = member,
             };

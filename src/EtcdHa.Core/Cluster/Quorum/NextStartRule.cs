@@ -101,8 +101,16 @@ internal static class NextStartRule
     /// because its value is known only when etcd runs.
     /// </summary>
     public static string? OtherDirectory(EtcdTopology topology, HostEtcd host)
-        => host.NextStart?["data-dir"] is { } next && next != topology.DataDirectory && !host.Volumes.Same.Contains(next)
-            && !next.Contains('$', StringComparison.Ordinal) ? next : null;
+    {
+        if (host.NextStart?["data-dir"] is not { } next)
+        {
+            return null;
+        }
+
+        bool isSame = next == topology.DataDirectory || host.Volumes.Same.Contains(next);
+        bool hasVariable = next.Contains('$', StringComparison.Ordinal);
+        return isSame || hasVariable ? null : next;
+    }
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null

@@ -12,5 +12,8 @@ internal sealed class PollSchedule(OperationSettings settings, TimeProvider cloc
 
     // Wake up as soon as HealthyPeriod ends.
     public TimeSpan PauseAfter(ClusterView view, Poll poll)
-        => settings.HealthyPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
+    {
+        TimeSpan left = settings.HealthyPeriod - view.StableFor;
+        return left > TimeSpan.Zero && left < settings.PollInterval ? left : PauseOf(poll);
+    }
 }

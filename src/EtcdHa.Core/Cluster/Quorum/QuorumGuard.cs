@@ -51,8 +51,10 @@ internal sealed class QuorumGuard(
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
     {
         EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
-            await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken) is { } host
-                ? check(hosts.NameOf(member), topology, member, host) : null));
+        {
+            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken);
+            return host is null ? null : check(hosts.NameOf(member), topology, member, host);
+        }));
         if (Array.Find(refusals, r => r is not null) is { } refusal)
         {
             throw refusal;
@@ -115,7 +117,8 @@ internal sealed class QuorumGuard(
             log.Warning("The cluster has lost its quorum. The members are changed in parallel, without waiting for the cluster to be "
                 + "healthy, because this change may restore the quorum.");
             _lost = view;
-            parallel = _parallel = new(members);
+            parallel = new(members);
+            _parallel = parallel;
             left = await parallel.RunAsync(member => HostWork.TryAsync(member, failed, disrupt, cancellationToken));
             _lost = null;
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
@@ -131,9 +134,16 @@ internal sealed class QuorumGuard(
                 _ => 1,
             })!;
             left.Remove(next);
-            if (!await (parallel?.ResumeAsync(next) ?? HostWork.TryAsync(next, failed, DisruptAsync, cancellationToken)))
+            bool hasSucceeded = parallel is null
+                ? await HostWork.TryAsync(next, failed, DisruptAsync, cancellationToken)
+                : await parallel.ResumeAsync(next);
+            if (!hasSucceeded)
             {
-                left.ForEach(member => skipped(member, next));
+                foreach (EtcdMember member in left)
+                {
+                    skipped(member, next);
+                }
+
                 return;
             }
 
@@ -168,9 +178,12 @@ internal sealed class QuorumGuard(
         // A host on which no etcd runs needs no kubelet to stop it.
         var stop = new Disruption(EtcdQuorumAction.Stop, [.. members.Where(m => view.Hosts.GetValueOrDefault(m.Name)?.All.Count != 0)]);
         EtcdQuorumDecision decision = QuorumRule.Decide(stop, view, TimeSpan.Zero);
-        return decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses
-            ? throw stop.Refusal(decision)
-            : view;
+        if (decision.Reason is EtcdQuorumReason.KubeletDown or EtcdQuorumReason.MultipleEtcdProcesses)
+        {
+            throw stop.Refusal(decision);
+        }
+
+        return view;
     }
 
     /// <summary>
@@ -192,15 +205,15 @@ internal sealed class QuorumGuard(
         }
         catch (EtcdClusterException)
         {
-            await AwaitAsync();
+            await WaitUntilHealthyAsync();
             throw;
         }
 
         TimeSpan took = clock.GetElapsedTime(start);
-        await AwaitAsync();
+        await WaitUntilHealthyAsync();
         return took;
 
-        Task AwaitAsync()
+        Task WaitUntilHealthyAsync()
         {
             _observer.Reset();
             return Recovery.WaitUntilHealthyAsync(view, member, start, cancellationToken);
@@ -229,9 +242,9 @@ internal sealed class QuorumGuard(
             }
 
             (view, _) = await Gate.WaitUntilSafeAsync(step, cancellationToken);
-            if (refusal?.Invoke(view) is { } no)
+            if (refusal?.Invoke(view) is { } error)
             {
-                throw no;
+                throw error;
             }
 
             EtcdMember endpoint = view.Endpoint ?? topology.Members[0];
@@ -254,7 +267,8 @@ internal sealed class QuorumGuard(
     public async Task StartAsync(EtcdMember member, IMemberService service, CancellationToken cancellationToken)
     {
         await RequireAsync([member], NextStartRule.WithOtherManager, cancellationToken);
-        (ClusterView before, long start) = (await _observer.ObserveAsync([], cancellationToken), clock.GetTimestamp());
+        ClusterView before = await _observer.ObserveAsync([], cancellationToken);
+        long start = clock.GetTimestamp();
         await service.StartAsync(cancellationToken);
         await Recovery.WaitUntilHealthyAsync(before, member, start, cancellationToken);
     }
@@ -287,8 +301,9 @@ internal sealed class QuorumGuard(
 
         bool needsKubelet = pending.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumAction.Restart, member) { NeedsKubelet = needsKubelet };
-        (ClusterView view, EtcdQuorumReason reason) =
-            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await Gate.WaitUntilSafeAsync(restart, cancellationToken);
+        (ClusterView view, EtcdQuorumReason reason) = _lost is { } lost
+            ? (lost, EtcdQuorumReason.QuorumAlreadyLost)
+            : await Gate.WaitUntilSafeAsync(restart, cancellationToken);
 
         // The running etcd may still need the old CA. The health check trusts only the staged CA, so a member that passes it already uses
         // the new one.
@@ -298,12 +313,18 @@ internal sealed class QuorumGuard(
             throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), pending.Change.Path) { Subject = member };
         }
 
-        string? manifest = pending.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
-            ? Encoding.UTF8.GetString(file.Content.Span) : null;
-        EtcdHostException? refusal = manifest is null ? null
-            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, pending.Before, view)
+        if (pending.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file)
+        {
+            string manifest = Encoding.UTF8.GetString(file.Content.Span);
+            EtcdHostException? refusal = RestartRule.Refusal(hosts.NameOf(member), member, manifest, pending.Before, view)
                 ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, pending.Before);
-        return refusal is null ? pending with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
+            if (refusal is not null)
+            {
+                throw refusal;
+            }
+        }
+
+        return pending with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() };
     }
 
     private async Task RequirePossibleAsync(Disruption[] disruptions, CancellationToken cancellationToken)

@@ -52,7 +52,10 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
             Require(NextStartRule.WithNewManifest);
         }
 
-        await (inner?.StartingAsync(changes, cancellationToken) ?? Task.CompletedTask);
+        if (inner is not null)
+        {
+            await inner.StartingAsync(changes, cancellationToken);
+        }
     }
 
     public async Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
@@ -63,7 +66,10 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
             await quorumGuard!.Recovery.WaitAsync(permit, cancellationToken);
         }
 
-        await (inner?.EndedAsync(changes, cancellationToken) ?? Task.CompletedTask);
+        if (inner is not null)
+        {
+            await inner.EndedAsync(changes, cancellationToken);
+        }
     }
 
     private void Require(NextStartRule.Check check)

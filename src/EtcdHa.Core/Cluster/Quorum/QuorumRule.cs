@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Cluster.Quorum;
@@ -49,19 +50,31 @@ internal static class QuorumRule
     /// Checks that the other members keep the quorum, that the kubelet can stop the member, and that the member could start again.
     /// </summary>
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
-        => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
-            && NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
+    {
+        if (view.Hosts.GetValueOrDefault(member.Name) is not { Manifest: not null, DataIds: { } data } host)
+        {
+            return false;
+        }
+
+        var stop = new Disruption(EtcdQuorumAction.Stop, member);
+        return NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumAction.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
+            && Decide(stop, view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
+    }
 
     /// <summary>Like <see cref="CanStopBeforeRemoval"/>, for a member that kubeadm or systemd manages.</summary>
     public static bool CanStopUnmanaged(EtcdMember member, ClusterView view)
-        => view.Hosts.GetValueOrDefault(member.Name) is { DataIds: { } data } host
-            && NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
+    {
+        if (view.Hosts.GetValueOrDefault(member.Name) is not { DataIds: { } data } host)
+        {
+            return false;
+        }
+
+        var stop = new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null };
+        return NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null }, view, TimeSpan.Zero)
-                .Reason
-                == EnoughHealthyMembers;
+            && Decide(stop, view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
+    }
 
     // The first rule that matches decides.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)
@@ -71,38 +84,88 @@ internal static class QuorumRule
             [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Action == EtcdQuorumAction.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first.";
-        bool isTooFew = numbers.Remaining < numbers.Quorum;
-        return disruption.Action == EtcdQuorumAction.Defragment && cluster.HasQuorum != true
-                ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
-            : view.IsNothingRunning ? Allow(ClusterNotRunning, "etcd is not running on any host")
-            : OfHosts(disruption, view) is { } host ? host
-            : view.IsQuorumLost(stabilityPeriod)
-                ? Allow(QuorumAlreadyLost, $"{numbers}; the quorum is already lost, so this step cannot reduce availability")
-            : cluster.HasQuorum == false
-                ? Wait(NotStable, $"{numbers}; the cluster is not responding, possibly only temporarily", recoverRemedy)
-            : !cluster.IsMemberListKnown ? Wait(MembersUnknown, $"no member returned the member list ({why})", UnreachableRemedy)
-            : disruption.MakesUnavailable && disruption.Members.All(m => view.Find(m) is not { IsLearner: false })
-                ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
-            : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
-                ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Resolve the alarm first, as Get-EtcdCluster recommends. If an intact member is stopped, the corrupt member could "
-                    + "become the leader.")
-            : isTooFew && missing.Length == 0
-                ? Deny(
-                    TooFewHealthyMembers, $"{numbers}",
-                    "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
-            : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
-            : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
-            : view is { Leader: null, StatusRefusal: { } refusal } ? Deny(StateUnknown, refusal, "Give EtcdHa the permission first.")
-            : view.Leader is null
-                ? Wait(NoStableLeader, "the members do not agree on a leader",
-                    "Run Test-EtcdClusterHealth. Frequent leader changes indicate a slow disk or network.")
-            : view.StableFor < stabilityPeriod
-                ? Wait(NotStable, string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s "
-                        + $"of the required {stabilityPeriod.TotalSeconds:0} s"), "")
-            : Allow(EnoughHealthyMembers, $"{numbers}");
+        if (disruption.Action == EtcdQuorumAction.Defragment && cluster.HasQuorum != true)
+        {
+            return Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy);
+        }
+
+        if (view.IsNothingRunning)
+        {
+            return Allow(ClusterNotRunning, "etcd is not running on any host");
+        }
+
+        if (OfHosts(disruption, view) is { } hostProblem)
+        {
+            return hostProblem;
+        }
+
+        if (view.IsQuorumLost(stabilityPeriod))
+        {
+            return Allow(QuorumAlreadyLost, $"{numbers}; the quorum is already lost, so this step cannot reduce availability");
+        }
+
+        if (cluster.HasQuorum == false)
+        {
+            return Wait(NotStable, $"{numbers}; the cluster is not responding, possibly only temporarily", recoverRemedy);
+        }
+
+        if (!cluster.IsMemberListKnown)
+        {
+            return Wait(MembersUnknown, $"no member returned the member list ({why})", UnreachableRemedy);
+        }
+
+        if (disruption.MakesUnavailable && disruption.Members.All(m => view.Find(m) is not { IsLearner: false }))
+        {
+            return Allow(NonVotingMember, $"{disruption.Names} is not a voter");
+        }
+
+        if (view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view))
+        {
+            return Deny(
+                DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
+                "Resolve the alarm first, as Get-EtcdCluster recommends. If an intact member is stopped, the corrupt member could "
+                + "become the leader.");
+        }
+
+        if (numbers.Remaining < numbers.Quorum)
+        {
+            if (missing.Length == 0)
+            {
+                const string Remedy = "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.";
+                return Deny(TooFewHealthyMembers, $"{numbers}", Remedy);
+            }
+
+            return cluster.Unknown > 0
+                ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
+                : Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy);
+        }
+
+        return OfStability(view, stabilityPeriod) ?? Allow(EnoughHealthyMembers, $"{numbers}");
+    }
+
+    private static Evaluation? OfStability(ClusterView view, TimeSpan stabilityPeriod)
+    {
+        if (view is { Leader: null, StatusRefusal: { } refusal })
+        {
+            return Deny(StateUnknown, refusal, "Give EtcdHa the permission first.");
+        }
+
+        if (view.Leader is null)
+        {
+            return Wait(
+                NoStableLeader, "the members do not agree on a leader",
+                "Run Test-EtcdClusterHealth. Frequent leader changes indicate a slow disk or network.");
+        }
+
+        if (view.StableFor < stabilityPeriod)
+        {
+            string text = string.Create(
+                CultureInfo.InvariantCulture,
+                $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s of the required {stabilityPeriod.TotalSeconds:0} s");
+            return Wait(NotStable, text, "");
+        }
+
+        return null;
     }
 
     private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Action == EtcdQuorumAction.Restart
@@ -124,18 +187,37 @@ internal static class QuorumRule
 
     // The kubelet must be running, because it stops and starts the pod. With several etcd processes on a host, it is unknown which one a
     // manifest change would stop.
-    private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
-        .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
-        .Select(m => (m.Name, Host: view.Hosts[m.Name]))
-        .Select(m => disruption.NeedsKubelet && !m.Host.IsKubeletRunning
-                ? Wait(KubeletDown, $"{m.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
-                    "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.")
-            : m.Host.All.Count > 1
-                ? Wait(
-                    MultipleEtcdProcesses, $"{m.Name}: {m.Host.All.Count} etcd processes run on the host: {string.Join("; ", m.Host.All)}",
-                    "Stop the etcd process that does not belong on the host, and disable whatever starts it.")
-            : null)
-        .FirstOrDefault(evaluation => evaluation is not null);
+    private static Evaluation? OfHosts(Disruption disruption, ClusterView view)
+    {
+        if (!disruption.MakesUnavailable)
+        {
+            return null;
+        }
+
+        foreach (EtcdMember member in disruption.Members)
+        {
+            if (!view.Hosts.TryGetValue(member.Name, out HostEtcd? host))
+            {
+                continue;
+            }
+
+            if (disruption.NeedsKubelet && !host.IsKubeletRunning)
+            {
+                return Wait(
+                    KubeletDown, $"{member.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
+                    "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.");
+            }
+
+            if (host.All.Count > 1)
+            {
+                return Wait(
+                    MultipleEtcdProcesses, $"{member.Name}: {host.All.Count} etcd processes run on the host: {string.Join("; ", host.All)}",
+                    "Stop the etcd process that does not belong on the host, and disable whatever starts it.");
+            }
+        }
+
+        return null;
+    }
 
     private static Numbers Count(Disruption disruption, ClusterView view)
     {

@@ -10,11 +10,20 @@ namespace EtcdHa.Core.Cluster.Quorum;
 internal static class RestartRule
 {
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
-        => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
-                ? new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member }
-            : view is not null && VersionOf(manifest) is { } desired && (host.Manifest is null || VersionOf(host.Manifest) != desired)
-                ? OfVersion(hostName, member, desired, view)
-            : null;
+    {
+        if (IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes)
+        {
+            return new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member };
+        }
+
+        if (view is null || VersionOf(manifest) is not { } desired)
+        {
+            return null;
+        }
+
+        bool keepsVersion = host.Manifest is not null && VersionOf(host.Manifest) == desired;
+        return keepsVersion ? null : OfVersion(hostName, member, desired, view);
+    }
 
     /// <summary>Returns the etcd version of a manifest's image; null if the image has no version.</summary>
     public static Version? VersionOf(string manifest)

@@ -51,7 +51,8 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
         if (isDue)
         {
             EtcdStart? start = await new UnhealthyReasons(hosts).StartAsync(topology, member, cancellationToken);
-            _sightings[member.Name] = new(start, clock.GetTimestamp(), last is not null && start is not null && Repeats(last, start));
+            bool isRepeated = last is not null && start is not null && Repeats(last, start);
+            _sightings[member.Name] = new(start, clock.GetTimestamp(), isRepeated);
         }
     }
 
@@ -60,7 +61,9 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     private static bool Repeats(Sighting last, EtcdStart now)
     {
         bool exitsAlike = now.LastExit is not null && last.Start!.LastExit is not null && now.Activity == last.Start.Activity;
-        return (now.HasFailed && last.Start!.HasFailed) || (exitsAlike && (last.IsRepeated || now.LastExit != last.Start!.LastExit));
+        bool hasFailedAgain = now.HasFailed && last.Start!.HasFailed;
+        bool hasExitedAgain = exitsAlike && (last.IsRepeated || now.LastExit != last.Start!.LastExit);
+        return hasFailedAgain || hasExitedAgain;
     }
 
     private sealed record Sighting(EtcdStart? Start, long At, bool IsRepeated);

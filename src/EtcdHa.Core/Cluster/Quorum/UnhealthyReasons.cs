@@ -15,11 +15,15 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
     /// <param name="maxAge">The maximum age of the etcd log lines that the explanation quotes.</param>
     public async Task<string> OfAsync(
         EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)
-        => string.Join("; ", await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>
+    {
+        string[] reasons = await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>
         {
             string cause = row.Member is null ? "" : await CauseAsync(topology, row.Member, maxAge, cancellationToken);
-            return $"{row.Member?.Name ?? row.Endpoint}: {row.Error}{(cause.Length > 0 ? $" ({cause})" : "")}";
-        })));
+            string reason = $"{row.Member?.Name ?? row.Endpoint}: {row.Error}";
+            return cause.Length > 0 ? $"{reason} ({cause})" : reason;
+        }));
+        return string.Join("; ", reasons);
+    }
 
     /// <summary>Finds out what etcd and the kubelet are doing on a member's host; null if the host does not respond in time.</summary>
     public async Task<EtcdStart?> StartAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)

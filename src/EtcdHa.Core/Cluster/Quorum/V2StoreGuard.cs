@@ -28,8 +28,8 @@ internal sealed class V2StoreGuard(
 
         // The check needs etcdutl from etcd 3.5. Use the new manifest's image if it has that version, and otherwise the old one's.
         const int Minor = EtcdUpgrade.LastWithV2Store;
-        string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
-        if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
+        string toolManifest = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
+        if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(toolManifest) < EtcdUpgrade.FirstWithV2StoreCheck
             || ManifestDifference.CommandOf(manifest)?.Contains(EtcdUpgrade.V2StoreWaiver) == true)
         {
             return;
@@ -45,7 +45,7 @@ internal sealed class V2StoreGuard(
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         try
         {
-            string image = ManifestDifference.ImageOf(able)!;
+            string image = ManifestDifference.ImageOf(toolManifest)!;
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
             if (!guard.IsRollingWithoutQuorum)
             {
@@ -53,7 +53,8 @@ internal sealed class V2StoreGuard(
                 await gate.WaitUntilSafeAsync(new Disruption(EtcdQuorumAction.Restart, member), cancellationToken);
             }
 
-            string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
+            string? checkFailure = tool is null
+                ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
             if (checkFailure is not null)
             {

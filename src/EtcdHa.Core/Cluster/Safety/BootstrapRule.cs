@@ -24,7 +24,8 @@ internal static class BootstrapRule
             Auxiliary or ConfigureClients or ScheduleBackups or UninstallCluster or Restore or Migrate => [],
             _ => empty,
         };
-        if (!facts.IsBootstrapped || (startable.Length < facts.Majority && !startable.Any(h => CanBootstrap(h, startable))))
+        bool CouldFormCluster() => startable.Length >= facts.Majority || startable.Any(h => CanBootstrap(h, startable));
+        if (!facts.IsBootstrapped || !CouldFormCluster())
         {
             return null;
         }
@@ -43,10 +44,13 @@ internal static class BootstrapRule
         // A member without client URLs in the member list has never started, so it had no data to lose.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
-        return facts.IsBootstrapped && request.Operation is Install && lost is not null
-            ? NotMounted([lost])
-            ?? new EtcdHostException(EtcdError.MemberDataMissing, lost.HostName, lost.Member.Name) { Subject = lost.Member }
-            : null;
+        if (!facts.IsBootstrapped || request.Operation is not Install || lost is null)
+        {
+            return null;
+        }
+
+        return NotMounted([lost])
+            ?? new EtcdHostException(EtcdError.MemberDataMissing, lost.HostName, lost.Member.Name) { Subject = lost.Member };
     }
 
     // Data on a file system that is not mounted is not lost, so the operator must not be advised to restore or repair.

@@ -107,8 +107,9 @@ internal sealed partial record ClusterFacts
     /// Whether the cluster is read-only, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
     /// old hosts, so the cluster may be healthy on hosts that the topology does not list.
     /// </summary>
-    public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && !OwnHosts.Any(h => h.Etcd.MayRun)
-        && Health.All(h => h.MemberId is null);
+    public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && IsEtcdAbsent;
+
+    private bool IsEtcdAbsent => !OwnHosts.Any(h => h.Etcd.MayRun) && Health.All(h => h.MemberId is null);
 
     /// <summary>Whether a majority of the hosts can be locked. Every command that stops, starts or replaces members needs this.</summary>
     public bool CanLock => QuorumRule.IsMajority(Topology.Members.Count(CanChange), Topology.Members.Count);
@@ -148,8 +149,21 @@ internal sealed partial record ClusterFacts
         : null;
 
     /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
-    public bool HoldsLostData(EtcdMember member) => DataLoss is { } loss && HostOf(member) is { } host && HasOwnData(host)
-        && RevisionOf(host) is { } copy && (copy.Revision > loss.Revision || (copy.HasUidKey == true && !loss.HasOldData));
+    public bool HoldsLostData(EtcdMember member)
+    {
+        if (DataLoss is not { } loss || HostOf(member) is not { } host)
+        {
+            return false;
+        }
+
+        if (!HasOwnData(host) || RevisionOf(host) is not { } copy)
+        {
+            return false;
+        }
+
+        bool hasLostKey = copy.HasUidKey == true && !loss.HasOldData;
+        return copy.Revision > loss.Revision || hasLostKey;
+    }
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
@@ -159,8 +173,16 @@ internal sealed partial record ClusterFacts
         => Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
-    public bool IsDamaged(EtcdMember member) => HostOf(member) is { } host && (EtcdLog.ReportsDamage(host.Log)
-        || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host)));
+    public bool IsDamaged(EtcdMember member)
+    {
+        if (HostOf(member) is not { } host)
+        {
+            return false;
+        }
+
+        return EtcdLog.ReportsDamage(host.Log)
+            || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host));
+    }
 
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && RoleOf(host) == HostRole.Foreign;
 

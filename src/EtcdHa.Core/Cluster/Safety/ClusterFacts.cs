@@ -118,10 +118,12 @@ internal sealed partial record ClusterFacts(
     public Ownership OwnerOf(InspectedHost host)
     {
         // A host that was unreachable lacks the records that were written meanwhile, but the other hosts have them.
-        bool isRecorded = host.ClusterId is not null && Hosts.Any(other => other.Records.Any(
-            record => record.ClusterId == host.ClusterId && record.Uid == Identity.Uid
-                && (other.ClusterId == host.ClusterId || host.Identity.Uid is null)));
+        bool isRecorded = host.ClusterId is not null && Hosts.Any(RecordsHostAsOurs);
         return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
+
+        bool RecordsHostAsOurs(InspectedHost other)
+            => other.Records.Any(record => record.ClusterId == host.ClusterId && record.Uid == Identity.Uid)
+                && (other.ClusterId == host.ClusterId || host.Identity.Uid is null);
     }
 
     public Ownership OwnerOf(SavedSnapshot snapshot) => Identity.Owns(snapshot.Identity);
@@ -141,19 +143,31 @@ internal sealed partial record ClusterFacts(
         if (host.ClusterId is { } id)
         {
             // With etcd's default token, a later cluster on the same addresses has the same ID, and only its CA differs.
-            bool isOtherCluster = owner == Ownership.Foreign
-                || (owner == Ownership.Unknown && Topology.ClusterUid is not null && TrustsStagedCa(host) == false);
+            bool hasOtherCa = owner == Ownership.Unknown && Topology.ClusterUid is not null && TrustsStagedCa(host) == false;
+            bool isOtherCluster = owner == Ownership.Foreign || hasOtherCa;
+            if (id == ClusterId && !isOtherCluster)
+            {
+                return HostRole.Member;
+            }
+
             bool isInUse = host.IsInstalled || (host.Certificates.ContainsKey(KubeadmCertificates.PeerName) && ClusterId is not null);
-            return id == ClusterId && !isOtherCluster ? HostRole.Member
-                : isInUse && owner != Ownership.Ours ? HostRole.Foreign
-                : HostRole.Leftover;
+            return isInUse && owner != Ownership.Ours ? HostRole.Foreign : HostRole.Leftover;
         }
 
-        return host.Etcd.Settings is not { } settings ? HostRole.Empty
-            : IsTokenKnown && !HasToken(host) && owner != Ownership.Ours && !CouldJoin(host) ? HostRole.Foreign
-            : NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
-                || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir") ? HostRole.Unknown
-            : HostRole.Empty;
+        if (host.Etcd.Settings is not { } settings)
+        {
+            return HostRole.Empty;
+        }
+
+        bool hasOtherToken = IsTokenKnown && !HasToken(host);
+        if (hasOtherToken && owner != Ownership.Ours && !CouldJoin(host))
+        {
+            return HostRole.Foreign;
+        }
+
+        bool usesOtherDirectory = NextStartRule.DataElsewhere(host.HostName, Topology, host.Member, host.Etcd) is not null
+            || settings["wal-dir"] != host.Member.ExtraValue(Topology, "wal-dir");
+        return usesOtherDirectory ? HostRole.Unknown : HostRole.Empty;
     }
 
     // A host without data can disturb this cluster if it has the cluster's CA, unless its records show that it belongs to another one.
@@ -179,14 +193,33 @@ internal sealed partial record ClusterFacts(
         };
     }
 
-    private bool IsOfThisBuild(InspectedHost host) => host.ClusterId is { } id && (IsTokenKnown
-        ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
-        : host.Etcd.Settings?["name"] == host.Member.Name);
+    private bool IsOfThisBuild(InspectedHost host)
+    {
+        if (host.ClusterId is not { } id)
+        {
+            return false;
+        }
+
+        if (!IsTokenKnown)
+        {
+            return host.Etcd.Settings?["name"] == host.Member.Name;
+        }
+
+        return HasToken(host)
+            || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+    }
 
     // After a membership change, the cluster ID can no longer be computed from the topology, but the token still identifies the cluster.
-    private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
-        && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
-        && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));
+    private bool HasToken(InspectedHost host)
+    {
+        if (host.Etcd.Settings is not EtcdCommandLine settings
+            || settings[MemberArguments.InitialClusterToken] != Topology.InitialClusterToken)
+        {
+            return false;
+        }
+
+        return EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false);
+    }
 
     private sealed class Conclusions(ClusterIdentity identity)
     {

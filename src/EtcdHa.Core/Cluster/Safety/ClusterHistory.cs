@@ -98,8 +98,7 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
     public (bool IsComplete, long Revision) RankOf(KnownRevision copy) => (!IsAfterLoss(copy), copy.Revision);
 
     /// <summary>Checks whether a copy was made after a data loss. Its revision may have passed that of the lost data.</summary>
-    public bool IsAfterLoss(KnownRevision copy) => copy.IsAfterDataLoss || (copy.HasUidKey == false && !AwaitsKey(copy.ClusterId)
-        && Revisions.Any(known => known.HasUidKey == true && known.Revision <= copy.Revision));
+    public bool IsAfterLoss(KnownRevision copy) => copy.IsAfterDataLoss || HasLostKey(copy);
 
     public bool HasKey(UidKey member) => member.Uid is not null && member.Uid == (Cluster.Uid ?? member.Uid);
 
@@ -146,11 +145,16 @@ internal sealed record ClusterHistory(ClusterIdentity Cluster)
 
         // The revision catches up, and then only a backup from the meantime shows the loss. The old data is back if its key is, or if
         // a restore by hand has bumped the revision.
-        KnownRevision? witness = Revisions.FirstOrDefault(known => known.IsAfterDataLoss && known.ClusterId == clusterId
-            && (!HasKey(member) || (known.HasUidKey == true && member.Revision < known.Revision + ClusterRecord.MinimumBump)));
+        bool IsOldDataBackSince(KnownRevision known)
+            => HasKey(member) && (known.HasUidKey != true || member.Revision >= known.Revision + ClusterRecord.MinimumBump);
+        KnownRevision? witness =
+            Revisions.FirstOrDefault(known => known.IsAfterDataLoss && known.ClusterId == clusterId && !IsOldDataBackSince(known));
         return witness is null ? null
             : new($"it was below an earlier revision when {witness.Source} was taken", member.Revision, HasOldData: false);
     }
+
+    private bool HasLostKey(KnownRevision copy) => copy.HasUidKey == false && !AwaitsKey(copy.ClusterId)
+        && Revisions.Any(known => known.HasUidKey == true && known.Revision <= copy.Revision);
 
     // A restore records the new cluster ID before it can write the key, which an old snapshot may lack.
     private bool AwaitsKey(string? clusterId) => Records.Any(record => record.ClusterId == clusterId)

@@ -110,7 +110,8 @@ internal sealed record ClusterIdentity(string? Uid)
             // evidence, and counts.
             .. keys.OfType<string>().Where(key => caSha256 is null || known.Contains(key)),
         ];
-        if (topology.ClusterUid is { } expected && (found.Contains(expected) || (found.Length == 0 && topology.ClusterId == clusterId)))
+        bool isOnlyTopologyKnown = found.Length == 0 && topology.ClusterId == clusterId;
+        if (topology.ClusterUid is { } expected && (found.Contains(expected) || isOnlyTopologyKnown))
         {
             return expected;
         }
@@ -132,8 +133,12 @@ internal sealed record ClusterIdentity(string? Uid)
     /// <summary>Checks for a common cluster ID and CA. A cluster keeps both when an accepted data loss changes its UID.</summary>
     public bool HasSameIdAndCa(ClusterIdentity found)
     {
+        if (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))
+        {
+            return true;
+        }
+
         // The first backup of a cluster derives its UID from the ID and the CA, and cannot record it in the topology.
-        return (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))
-            || (found.Uid is not null && ClusterIds.Any(id => Cas.Any(ca => ClusterUid.Derive(id, ca) == found.Uid)));
+        return found.Uid is not null && ClusterIds.Any(id => Cas.Any(ca => ClusterUid.Derive(id, ca) == found.Uid));
     }
 }

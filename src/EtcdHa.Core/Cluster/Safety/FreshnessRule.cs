@@ -11,9 +11,10 @@ internal static class FreshnessRule
 {
     /// <summary>Refuses a topology whose cluster ID is outdated, as it is after a restore.</summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
-        => !(request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)) && NewerClusterId(facts) is { } newer
-            ? Stale(facts, newer)
-            : null;
+    {
+        bool resumesRestore = request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null);
+        return !resumesRestore && NewerClusterId(facts) is { } newer ? Stale(facts, newer) : null;
+    }
 
     /// <summary>
     /// Refuses a topology that lacks current members. A cluster that has moved to other hosts would appear to be lost, and a restore would
@@ -68,12 +69,17 @@ internal static class FreshnessRule
         IGrouping<string?, InspectedHost>? newer = facts.Hosts
             .Where(h => h.IsInstalled && facts.RoleOf(h) == HostRole.Leftover)
             .GroupBy(h => h.ClusterId).MaxBy(group => (group.Key == facts.RunningClusterId, group.Count()));
+        if (newer is null)
+        {
+            return null;
+        }
 
         // The cluster that has a quorum is the current one, however many of the topology's hosts have other data.
-        bool isCurrent = newer is not null && (facts.RunningClusterId is { } running ? running == newer.Key
-            : newer.Count() >= facts.Majority || !facts.Members.Any());
+        bool isCurrent = facts.RunningClusterId is { } running
+            ? running == newer.Key
+            : newer.Count() >= facts.Majority || !facts.Members.Any();
         return isCurrent && !UnfinishedRule.IsRestoring(facts) && facts.SeparateClusters.Count == 0
-            ? $"the hosts have cluster ID {newer!.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
+            ? $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
             : null;
     }
 
@@ -105,11 +111,18 @@ internal static class FreshnessRule
                where names.Length > 0
                select $"{host.Member} has newer certificates ({string.Join(", ", names)})";
 
-        bool IsNewer(InspectedHost host, string name) => host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
-            && facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
-            && placed.Supersedes(staged, host.Ca!, facts.Topology.CertificateValidity, facts.Now)
-            && (!issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
-                || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
+        bool IsNewer(InspectedHost host, string name)
+        {
+            if (!host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
+                || !facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
+                || !placed.Supersedes(staged, host.Ca!, facts.Topology.CertificateValidity, facts.Now))
+            {
+                return false;
+            }
+
+            return !issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
+                || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any();
+        }
     }
 
     // This rule and the next find settings that another operator changed on the hosts. A setting that differs from the last applied
@@ -119,8 +132,8 @@ internal static class FreshnessRule
         EtcdTopology topology = facts.Topology;
         bool copiesKey = operation is Install or CopyFiles or Upgrade or AddMember or RepairMember or ChangeMember or Restore or RotateCa;
         bool isApplied = facts.IsBootstrapped && facts.Staged.Topology is { } applied && topology.CaKeyHost == applied.CaKeyHost;
-        if (copiesKey && isApplied && facts.Staged.HasCaKey
-            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
+        bool wouldCopyKey = copiesKey && isApplied && facts.Staged.HasCaKey;
+        if (wouldCopyKey && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from host {topology.CaKeyHost} "
                 + "(run Copy-EtcdMemberFiles -ReplaceCa to copy the key there again)";
@@ -129,8 +142,12 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Schedule(ClusterFacts facts, ChangeRequest request)
     {
-        if (!facts.IsBootstrapped || request.ScheduleFor(facts.Topology) is not { } desired
-            || facts.Staged.Topology?.BackupSchedule is not { } applied || facts.Topology.BackupSchedule != applied)
+        if (!facts.IsBootstrapped || request.ScheduleFor(facts.Topology) is not { } desired)
+        {
+            yield break;
+        }
+
+        if (facts.Staged.Topology?.BackupSchedule is not { } applied || facts.Topology.BackupSchedule != applied)
         {
             yield break;
         }
@@ -180,16 +197,28 @@ internal static class FreshnessRule
             return null;
         }
 
-        return desired < running ? Stale(facts, OlderVersion(running, desired))
-            : desired.Minor != running.Minor
-                ? new EtcdClusterException(EtcdError.MinorVersionChange, running, desired, facts.Refresh) { Subject = facts.Topology }
+        if (desired < running)
+        {
+            return Stale(facts, OlderVersion(running, desired));
+        }
+
+        return desired.Minor != running.Minor
+            ? new EtcdClusterException(EtcdError.MinorVersionChange, running, desired, facts.Refresh) { Subject = facts.Topology }
             : null;
     }
 
     // Returns the newest etcd version on the hosts and the topology's version; null if they cannot be compared.
     private static (Version Running, Version Desired)? Versions(ClusterFacts facts)
-        => facts.IsBootstrapped && !UnfinishedRule.IsUpgrading(facts) && facts.Members.Max(h => h.Version) is { } running
-            && EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is { } desired ? (running, desired) : null;
+    {
+        if (!facts.IsBootstrapped || UnfinishedRule.IsUpgrading(facts))
+        {
+            return null;
+        }
+
+        return facts.Members.Max(h => h.Version) is { } running && EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is { } desired
+            ? (running, desired)
+            : null;
+    }
 
     private static string OlderVersion(Version running, Version desired)
         => $"the members run etcd {running}, but the topology specifies etcd {desired}";

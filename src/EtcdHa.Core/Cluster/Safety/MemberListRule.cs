@@ -19,10 +19,11 @@ internal static class MemberListRule
     public static IEnumerable<string> Differences(EtcdQuorum cluster, EtcdMember before, EtcdMember after)
     {
         EtcdMember[] expected = [.. cluster.Topology.Members.Where(m => m.Name != before.Name)];
-        (EtcdQuorumMember? old, EtcdQuorumMember? changed) = (Find(cluster, before), Find(cluster, after));
+        EtcdQuorumMember? old = Find(cluster, before);
+        EtcdQuorumMember? changed = Find(cluster, after);
         return
         [
-            .. cluster.Members.Where(m => m != old && m != changed && (m.IsLearner || !expected.Any(e => Find(cluster, e) == m)))
+            .. cluster.Members.Where(m => m != old && m != changed).Where(m => m.IsLearner || !expected.Any(e => Find(cluster, e) == m))
                 .Select(m => $"{m.Name} ({string.Join(", ", m.PeerUrls)}) is {(m.IsLearner ? "a learner" : "not in the topology")}"),
             .. expected.Where(m => Find(cluster, m) is null).Select(m => $"{m} is not a member at {m.PeerUrl(cluster.Topology)}"),
         ];

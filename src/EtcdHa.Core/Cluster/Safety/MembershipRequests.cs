@@ -13,8 +13,15 @@ internal abstract record MembershipRequest(ClusterOperation Operation, IReadOnly
     public override FactParts Needs => FactParts.Quorum;
 
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
-    public static EtcdMember OneOf(IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
-        : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members));
+    public static EtcdMember OneOf(IReadOnlyList<EtcdMember> members)
+    {
+        if (members is not [{ } one])
+        {
+            throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members));
+        }
+
+        return one;
+    }
 
     /// <summary>Returns an error unless the member list is known and, except for the changed member, matches the topology.</summary>
     /// <param name="after">The member after the change. After an interruption, the member list may already match it.</param>
@@ -67,9 +74,14 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
         }
 
         EtcdHaException? forcing = facts.HostRefusal(facts.Topology.Members, NextStartRule.ForceNewCluster);
-        return listed is not null ? forcing
-            : QuorumRefusal(facts, new(EtcdQuorumAction.Add, [])) ?? forcing
-                ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: false);
+        if (listed is not null)
+        {
+            return forcing;
+        }
+
+        return QuorumRefusal(facts, new(EtcdQuorumAction.Add, []))
+            ?? forcing
+            ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: false);
     }
 
     public override bool IsReady(ClusterFacts facts) => facts.CanLock && CanJoinNow(facts, Added, Added);
@@ -125,8 +137,9 @@ internal sealed record RemoveUnknownMemberRequest(IReadOnlyList<EtcdMember> Targ
 
         // A member of the topology is refused even if the topology has an outdated address for it. If two entries match the same member
         // of the topology, the second one may be removed.
-        if (other.Member is { } own && facts.View.Find(own) == other
-            && (ClusterView.IsHealthy(other) || MemberListRule.Find(facts.Quorum, own) == other))
+        bool IsEntryOf(EtcdMember member) => facts.View.Find(member) == other
+            && (ClusterView.IsHealthy(other) || MemberListRule.Find(facts.Quorum, member) == other);
+        if (other.Member is { } own && IsEntryOf(own))
         {
             return new EtcdClusterException(EtcdError.MemberIdInTopology, Id, own) { Subject = own };
         }
@@ -181,7 +194,8 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
         EtcdQuorumMember? old = MemberListRule.Find(facts.Quorum, Member);
         EtcdQuorumMember? there = MemberListRule.Find(facts.Quorum, Repaired);
-        if (there is not null && there != old && (old is not null || (there.Name != Member.Name && there.HasStarted)))
+        bool IsOtherMember(EtcdQuorumMember entry) => old is not null || (entry.Name != Member.Name && entry.HasStarted);
+        if (there is not null && there != old && IsOtherMember(there))
         {
             return Mismatch(facts, $"{there.Name} is at {Repaired.Address}");
         }
@@ -205,14 +219,21 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
     }
 
     public override bool IsReady(ClusterFacts facts)
-        => facts.CanLock && (ChangesHost || facts.CanChange(Member)) && CanJoinNow(facts, Member, Repaired)
-            && (MemberListRule.Find(facts.Quorum, Member) is null || facts.Allows(Removal));
+    {
+        bool hasHosts = facts.CanLock && (ChangesHost || facts.CanChange(Member));
+        bool isRemoved = MemberListRule.Find(facts.Quorum, Member) is null;
+        return hasHosts && CanJoinNow(facts, Member, Repaired) && (isRemoved || facts.Allows(Removal));
+    }
 
     // During a rotation, a host that was down can still have the CA of an earlier phase.
     private EtcdHostException? CaRefusal(ClusterFacts facts)
     {
-        if (facts.Staged.IsRotatingCa || facts.IsForeign(Member) || facts.HostOf(Member) is not { } host
-            || facts.TrustsStagedCa(host) != false)
+        if (facts.Staged.IsRotatingCa || facts.IsForeign(Member))
+        {
+            return null;
+        }
+
+        if (facts.HostOf(Member) is not { } host || facts.TrustsStagedCa(host) != false)
         {
             return null;
         }

@@ -20,9 +20,16 @@ internal static class RestoreRule
             ?.ToArray() ?? [];
 
         bool CanStart(InspectedHost host)
-            => host.ClusterId is not null && (IsRestored(topology, host)
+        {
+            if (host.ClusterId is null)
+            {
+                return false;
+            }
+
+            return IsRestored(topology, host)
                 ? host is { Restore.HasStarted: true, IsInstalled: true }
-                : host is not { Restore.WasDamaged: true, IsInstalled: false });
+                : host is not { Restore.WasDamaged: true, IsInstalled: false };
+        }
     }
 
     /// <summary>Returns the cluster's hosts on whose data etcd does not panic.</summary>
@@ -38,9 +45,9 @@ internal static class RestoreRule
             return new(EtcdError.ClusterHasQuorum, topology) { Subject = topology };
         }
 
-        InspectedHost[] able = Recoverable(topology, intact);
-        return QuorumRule.IsMajority(able.Length, Math.Max(topology.Members.Count, voters))
-            ? new(EtcdError.QuorumRecoverable, string.Join(", ", able.Select(host => host.Member))) { Subject = topology }
+        InspectedHost[] recoverable = Recoverable(topology, intact);
+        return QuorumRule.IsMajority(recoverable.Length, Math.Max(topology.Members.Count, voters))
+            ? new(EtcdError.QuorumRecoverable, string.Join(", ", recoverable.Select(host => host.Member))) { Subject = topology }
             : null;
     }
 

@@ -36,8 +36,9 @@ internal static class UnfinishedRule
     public static bool IsUpgrading(ClusterFacts facts)
     {
         Version[] versions = [.. facts.Members.Select(h => h.Version).OfType<Version>()];
-        return versions.DistinctBy(v => v.Minor).Count() > 1 || (Recorded(facts, OperationKind.Upgrade) is not null
-            && (versions.Distinct().Count() > 1 || versions.Length < facts.Topology.Members.Count));
+        bool hasMixedMinors = versions.DistinctBy(v => v.Minor).Count() > 1;
+        bool mayDiffer = versions.Distinct().Count() > 1 || versions.Length < facts.Topology.Members.Count;
+        return hasMixedMinors || (Recorded(facts, OperationKind.Upgrade) is not null && mayDiffer);
     }
 
     /// <summary>
@@ -47,7 +48,8 @@ internal static class UnfinishedRule
     public static bool EndsRollback(ClusterFacts facts, ChangeRequest request)
     {
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
-        return IsUpgrading(facts) && !facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
+        bool KeepsOldVersion(InspectedHost host) => !request.IsTarget(host.Member) && host.Version is { } version && version != desired;
+        return IsUpgrading(facts) && !facts.Members.Any(KeepsOldVersion);
     }
 
     /// <summary>Returns the record of an unfinished CA rotation; null if there is none, or if every host trusts only one CA.</summary>
