@@ -66,7 +66,12 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public async Task<EtcdQuorum> ReadMemberListAsync(CancellationToken cancellationToken)
     {
         EtcdQuorum cluster = (await ObserveAsync([], cancellationToken)).Quorum;
-        return MemberListRule.Unavailable(cluster) is { } error ? throw error : cluster;
+        if (MemberListRule.Unavailable(cluster) is { } error)
+        {
+            throw error;
+        }
+
+        return cluster;
     }
 
     /// <summary>Returns the status of members. For an unhealthy member, the status includes etcd's last log lines.</summary>

@@ -264,21 +264,36 @@ internal sealed class ClusterFactsReader(
         };
 
         // After an interrupted rename, the newest certificates may already be staged under the new name.
-        EtcdMember StagedAs(EtcdMember member) => Request is { Operation: ClusterOperation.ChangeMember }
-            && Request.IsTarget(member) && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
-            && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
+        EtcdMember StagedAs(EtcdMember member)
+        {
+            if (Request is not { Operation: ClusterOperation.ChangeMember } || !Request.IsTarget(member))
+            {
+                return member;
+            }
+
+            EtcdMember? renamed = staged?.Members.FirstOrDefault(m => m.Address == member.Address);
+            return renamed is not null && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
+        }
     }
 
     // Finds running members that an outdated topology lacks. Without a quorum, the member list comes from files on the hosts. These may
     // still list a member that was replaced, so a member counts only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
-        string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
-            async known => MemberUrl.Parse(known.PeerUrl)?.Host is { } address
-                && topology.Members.All(m => m.Address != address && m.DnsName != address) && await IsAliveAsync(new(address, address))
-                    ? $"{known.Name} at {known.PeerUrl}"
-                    : null));
+        string?[] found = await Task.WhenAll(
+            facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(DescribeIfUnlistedAsync));
         return [.. found.OfType<string>()];
+
+        async Task<string?> DescribeIfUnlistedAsync((string Name, string PeerUrl) known)
+        {
+            if (MemberUrl.Parse(known.PeerUrl)?.Host is not { } address
+                || topology.Members.Any(m => m.Address == address || m.DnsName == address))
+            {
+                return null;
+            }
+
+            return await IsAliveAsync(new(address, address)) ? $"{known.Name} at {known.PeerUrl}" : null;
+        }
 
         // Checks whether a host responds and still belongs to this cluster. SSH comes first, because it works even if etcd is stopped. If
         // it fails, for example on an unknown host key, etcd's API is tried.

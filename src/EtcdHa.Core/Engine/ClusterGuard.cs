@@ -28,37 +28,36 @@ internal sealed class ClusterGuard(
         ThrottleLimit = throttleLimit,
     };
 
-    private ClusterFacts _facts = null!;
     private long _inspectedAt;
     private bool _hasLocked;
 
     public ChangeRequest Request => request;
 
-    public ClusterFacts Facts => _facts;
+    public ClusterFacts Facts { get => field ?? throw new InvalidOperationException("The cluster guard has not run."); private set; }
 
     /// <summary>The operator's topology. If the cluster exists, a missing cluster ID or UID is filled in from the hosts.</summary>
     public EtcdTopology Topology
     {
         get
         {
-            if (topology.ClusterUid is not null || !_facts.IsBootstrapped)
+            if (topology.ClusterUid is not null || !Facts.IsBootstrapped)
             {
                 return topology;
             }
 
-            PlacedCertificate? ca = _facts.Members.Select(h => h.Ca).Append(_facts.Staged.Ca).FirstOrDefault(file => file is not null);
-            string id = _facts.ClusterId!;
-            return topology with { ClusterId = id, ClusterUid = _facts.Identity.Uid ?? ClusterUid.Derive(id, ca?.Document?.Sha256) };
+            PlacedCertificate? ca = Facts.Members.Select(h => h.Ca).Append(Facts.Staged.Ca).FirstOrDefault(file => file is not null);
+            string id = Facts.ClusterId!;
+            return topology with { ClusterId = id, ClusterUid = Facts.Identity.Uid ?? ClusterUid.Derive(id, ca?.Document?.Sha256) };
         }
     }
 
     /// <summary>Whether the cluster is running and will keep running, and a member's host has no record of its UID and revision.</summary>
-    public bool LacksRecords => _facts.MemberList is not null
+    public bool LacksRecords => Facts.MemberList is not null
         && request.Operation is not (ClusterOperation.Auxiliary or ClusterOperation.UninstallCluster or ClusterOperation.Restore)
-        && _facts.Members.Any(h => !h.Records.Any(r => r.ClusterId == h.ClusterId && r.Uid == _facts.Identity.Uid && r.Revision > 0));
+        && !Facts.Members.All(HasRecord);
 
     /// <summary>The members whose hosts have no etcd data of this cluster.</summary>
-    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
+    public IReadOnlyList<EtcdMember> MembersWithoutData => [.. Facts.WithoutData.Select(h => h.Member)];
 
     /// <summary>Inspects the cluster and throws if one of the <see cref="SafetyRules"/> forbids the command. Changes nothing.</summary>
     /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
@@ -76,13 +75,13 @@ internal sealed class ClusterGuard(
     {
         if (request.Needs != FactParts.None)
         {
-            _facts = await _reader.RequeryAsync(_facts, request.Needs, cancellationToken);
+            Facts = await _reader.RequeryAsync(Facts, request.Needs, cancellationToken);
 
             // A host whose first login failed must still be locked and inspected if it answers later.
             hosts.Forget();
         }
 
-        if ((request with { MayLoseQuorum = mayLoseQuorum }).Refusal(_facts) is { } refusal)
+        if ((request with { MayLoseQuorum = mayLoseQuorum }).Refusal(Facts) is { } refusal)
         {
             throw refusal;
         }
@@ -97,7 +96,7 @@ internal sealed class ClusterGuard(
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member), cancellationToken);
-            refusal = HostIdentityRule.OfForeignHost(_facts, host);
+            refusal = HostIdentityRule.OfForeignHost(Facts, host);
         }
         catch (EtcdHaException e)
         {
@@ -117,14 +116,14 @@ internal sealed class ClusterGuard(
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
-        if (topology.ClusterUid is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
+        if (topology.ClusterUid is null && Facts is { IsBootstrapped: true, Staged.Topology: not null })
         {
             TopologyStore.RecordIdentity(topology, stagingPath, Topology.ClusterId!, Topology.ClusterUid!, run.Log.Warning);
         }
 
         if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))
         {
-            foreach (InspectedHost host in UnfinishedRule.WithFinishedRestore(_facts))
+            foreach (InspectedHost host in UnfinishedRule.WithFinishedRestore(Facts))
             {
                 HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
                 session.Begin(run);
@@ -141,7 +140,7 @@ internal sealed class ClusterGuard(
         bool isFirstLock = !_hasLocked;
         _hasLocked = true;
         EtcdMember[] connected = [.. topology.Members.Where(hosts.IsConnected)];
-        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < InspectionMaxAge && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
+        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < InspectionMaxAge && connected.All(m => Facts.Hosts.Any(h => h.Member == m));
 
         // An operation with preconditions of its own is planned from these facts, so they must be from after the lock.
         if (isFirstLock && (!isCurrent || request.Needs != FactParts.None))
@@ -150,19 +149,22 @@ internal sealed class ClusterGuard(
         }
     }
 
+    private bool HasRecord(InspectedHost host)
+        => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0);
+
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         FactParts parts = request.RollsBack ? FactParts.Hosts | FactParts.UidKeys : FactParts.Hosts;
-        _facts = await _reader.ReadAsync(members, parts, cancellationToken);
+        Facts = await _reader.ReadAsync(members, parts, cancellationToken);
         _inspectedAt = clock.GetTimestamp();
-        if (SafetyRules.Refusal(_facts, request) is { } refusal)
+        if (SafetyRules.Refusal(Facts, request) is { } refusal)
         {
             throw refusal;
         }
 
-        foreach (InspectedHost host in _facts.Hosts)
+        foreach (InspectedHost host in Facts.Hosts)
         {
-            if (HostIdentityRule.OfForeignHost(_facts, host) is { } foreign)
+            if (HostIdentityRule.OfForeignHost(Facts, host) is { } foreign)
             {
                 _foreign[host.HostName] = foreign;
                 await hosts.CloseAsync(host.Member);

@@ -40,7 +40,8 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
             yield return $"Data loss: {loss}";
         }
 
-        if ((plan.Downtime ?? (context.Settings.MayLoseQuorum ? "possible, because of -AllowQuorumLoss." : null)) is { } downtime)
+        string? downtime = plan.Downtime ?? (context.Settings.MayLoseQuorum ? "possible, because of -AllowQuorumLoss." : null);
+        if (downtime is not null)
         {
             yield return $"Downtime: {downtime}";
         }

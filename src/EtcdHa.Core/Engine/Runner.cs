@@ -30,7 +30,8 @@ internal sealed class Runner
 
     private Runner(ClusterContext context)
     {
-        (_startedAt, _start) = (context.Clock.GetUtcNow(), context.Clock.GetTimestamp());
+        _startedAt = context.Clock.GetUtcNow();
+        _start = context.Clock.GetTimestamp();
         _context = context.With(context.Events with
         {
             HostFailed = (member, error) => Add(new(error, member), stops: _current?.ContinuesWithoutFailedHosts != true),
@@ -65,7 +66,12 @@ internal sealed class Runner
         }
 
         EtcdOperation result = await runner.ResultAsync(procedure, outcome, cancellationToken);
-        return runner._failures.IsEmpty ? result : throw new ProcedureFailedException(result, [.. runner._failures]);
+        if (!runner._failures.IsEmpty)
+        {
+            throw new ProcedureFailedException(result, [.. runner._failures]);
+        }
+
+        return result;
     }
 
     private async Task<EtcdRunOutcome?> RunAsync(
@@ -80,7 +86,12 @@ internal sealed class Runner
         {
             await RunPhasesAsync(shown.AlwaysVerified, null, cancellationToken);
             bool hasFailed = !_failures.IsEmpty;
-            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : hasFailed ? EtcdRunOutcome.Failed : EtcdRunOutcome.Unchanged;
+            if (AddLeftOut(shown))
+            {
+                return EtcdRunOutcome.Refused;
+            }
+
+            return hasFailed ? EtcdRunOutcome.Failed : EtcdRunOutcome.Unchanged;
         }
 
         if (!_context.Settings.IsDryRun && !await TryAsync(shown.Preflight, cancellationToken))
@@ -122,8 +133,8 @@ internal sealed class Runner
     {
         _details.Clear();
         _context.Events.Progress(null, "Inspecting the cluster");
-        ProcedurePlan plan = null!;
-        if (!await TryAsync(CreateAsync, cancellationToken))
+        ProcedurePlan? plan = null;
+        if (!await TryAsync(CreateAsync, cancellationToken) || plan is null)
         {
             return null;
         }
@@ -158,25 +169,32 @@ internal sealed class Runner
         }
     }
 
-    private Task LockAsync(Procedure procedure, ProcedurePlan plan, RunJournal journal, CancellationToken cancellationToken)
+    private async Task LockAsync(Procedure procedure, ProcedurePlan plan, RunJournal journal, CancellationToken cancellationToken)
     {
         _context.BeginChanges();
-        PhaseAction lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
-        return plan.LocksOnDemand
-            ? _context.Guard?.LockedAsync(cancellationToken) ?? Task.CompletedTask
-            : journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
+        if (!plan.LocksOnDemand)
+        {
+            PhaseAction lockHosts = plan.Lock ?? (token => _context.NewQuorumGuard().LockAsync(_context.Topology.Members, token));
+            await journal.BeginAsync(_context.StagingPath, procedure.WritesStagingFolder, lockHosts, cancellationToken);
+        }
+        else if (_context.Guard is { } guard)
+        {
+            await guard.LockedAsync(cancellationToken);
+        }
     }
 
     private async Task<EtcdRunOutcome> RunLockedAsync(
         Procedure procedure, ProcedurePlan shown, RunJournal journal, CancellationToken cancellationToken)
     {
         // Plan again, because another command may have changed the cluster before the locks were taken.
-        if ((shown.LocksOnDemand ? shown : await PlanAsync(procedure, cancellationToken)) is not { } plan)
+        ProcedurePlan? plan = shown.LocksOnDemand ? shown : await PlanAsync(procedure, cancellationToken);
+        if (plan is null)
         {
             return EtcdRunOutcome.Refused;
         }
 
-        if (string.Join("; ", ChangesOf(plan).Except(ChangesOf(shown)).Select(c => c.Change)) is { Length: > 0 } unconfirmed)
+        string unconfirmed = string.Join("; ", ChangesOf(plan).Except(ChangesOf(shown)).Select(c => c.Change));
+        if (unconfirmed.Length > 0)
         {
             Add(new(new EtcdClusterException(EtcdError.PlanChanged, _context.Topology, unconfirmed)), stops: true);
             AddLeftOut(plan);
@@ -196,10 +214,17 @@ internal sealed class Runner
         }
 
         AddLeftOut(plan);
-        return _failures.IsEmpty ? (_hasChanged ? EtcdRunOutcome.Completed : EtcdRunOutcome.Unchanged)
-            : !_hasChanged ? EtcdRunOutcome.Refused
-            : _stopping > 0 ? EtcdRunOutcome.Failed
-            : EtcdRunOutcome.Partial;
+        if (_failures.IsEmpty)
+        {
+            return _hasChanged ? EtcdRunOutcome.Completed : EtcdRunOutcome.Unchanged;
+        }
+
+        if (!_hasChanged)
+        {
+            return EtcdRunOutcome.Refused;
+        }
+
+        return _stopping > 0 ? EtcdRunOutcome.Failed : EtcdRunOutcome.Partial;
     }
 
     private async Task RunPhasesAsync(IReadOnlyList<Phase> phases, RunJournal? journal, CancellationToken cancellationToken)
@@ -207,14 +232,16 @@ internal sealed class Runner
         _phases = Describe(phases);
         for (int i = 0; i < phases.Count && _stopping == 0; i++)
         {
-            await RunPhaseAsync(_current = phases[i], i, journal, cancellationToken);
+            _current = phases[i];
+            await RunPhaseAsync(phases[i], i, journal, cancellationToken);
         }
     }
 
     private async Task RunPhaseAsync(Phase phase, int index, RunJournal? journal, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        (long start, int failures) = (_context.Clock.GetTimestamp(), _failures.Count);
+        long start = _context.Clock.GetTimestamp();
+        int failures = _failures.Count;
         _context.Events.Progress(null, string.Create(CultureInfo.InvariantCulture, $"[{index + 1}/{_phases.Length}] {phase}"));
         if (!await TryAsync(ApplyAsync, cancellationToken) || !await TryAsync(phase.Verify, cancellationToken))
         {
@@ -230,11 +257,14 @@ internal sealed class Runner
         await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
         _context.Events.PhaseEnded(new(_phases[index], index + 1, _phases.Length));
 
-        Task ApplyAsync(CancellationToken token)
+        async Task ApplyAsync(CancellationToken token)
         {
             journal?.PhaseStarting(index + 1, phase);
-            _hasChanged |= phase.Pending.Count > 0;
-            return phase.Pending.Count > 0 ? phase.Apply!(token) : Task.CompletedTask;
+            if (phase.Pending.Count > 0)
+            {
+                _hasChanged = true;
+                await phase.Apply!(token);
+            }
         }
     }
 
@@ -244,7 +274,10 @@ internal sealed class Runner
         int before = _stopping;
         try
         {
-            await (step?.Invoke(cancellationToken) ?? Task.CompletedTask);
+            if (step is not null)
+            {
+                await step(cancellationToken);
+            }
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
@@ -262,12 +295,19 @@ internal sealed class Runner
     private void Add(Failure failure, bool stops)
     {
         _failures.Enqueue(failure);
-        Interlocked.Add(ref _stopping, stops ? 1 : 0);
+        if (stops)
+        {
+            Interlocked.Increment(ref _stopping);
+        }
     }
 
     private bool AddLeftOut(ProcedurePlan plan)
     {
-        plan.LeftOut.ToList().ForEach(_failures.Enqueue);
+        foreach (Failure failure in plan.LeftOut)
+        {
+            _failures.Enqueue(failure);
+        }
+
         return plan.LeftOut.Count > 0;
     }
 

@@ -41,10 +41,16 @@ internal static class ClientCertificateFiles
         var staging = new StagingFolder(stagingPath);
         string name = client == EtcdClientIdentity.ApiServer
             ? KubeadmCertificates.ApiServerClientName : KubeadmCertificates.HealthcheckClientName;
-        return (client == EtcdClientIdentity.Healthcheck && (caPath ?? certificatePath ?? keyPath) is null
-            && !staging.Files.Exists(staging.KeyPath(member, name))
-                ? CreateTemporary(staging, topology, member, name) : null)
-            ?? Read(caPath ?? staging.CaCertificatePath, certificatePath ?? staging.CertificatePath(member, name),
+        bool usesStagedHealthcheck = client == EtcdClientIdentity.Healthcheck && (caPath ?? certificatePath ?? keyPath) is null;
+        if (usesStagedHealthcheck && !staging.Files.Exists(staging.KeyPath(member, name))
+            && CreateTemporary(staging, topology, member, name) is { } temporary)
+        {
+            return temporary;
+        }
+
+        return Read(
+            caPath ?? staging.CaCertificatePath,
+            certificatePath ?? staging.CertificatePath(member, name),
             keyPath ?? staging.KeyPath(member, name));
     }
 

@@ -25,7 +25,12 @@ internal static class HardLink
             return true;
         }
 
-        return Marshal.GetLastPInvokeError() == Exists ? throw new IOException($"The file '{name}' already exists.") : false;
+        if (Marshal.GetLastPInvokeError() == Exists)
+        {
+            throw new IOException($"The file '{name}' already exists.");
+        }
+
+        return false;
     }
 
     internal static byte[] Native(string path) => Encoding.UTF8.GetBytes(path + '\0');

@@ -4,10 +4,10 @@ namespace EtcdHa.Core.Staging;
 internal static class KeyGeneration
 {
     // If any task fails, the keys of the others are disposed of.
-    public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> making)
+    public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> generating)
         where T : IDisposable
     {
-        Task<T>[] tasks = [.. making];
+        Task<T>[] tasks = [.. generating];
         try
         {
             return await Task.WhenAll(tasks).ConfigureAwait(false);
@@ -24,21 +24,27 @@ internal static class KeyGeneration
     }
 
     // Key generation cannot be interrupted. After a cancellation, the keys are disposed of when the task finishes.
-    public static async Task<T[]> OrDispose<T>(this Task<T[]> making, CancellationToken cancellationToken)
+    public static async Task<T[]> OrDispose<T>(this Task<T[]> generating, CancellationToken cancellationToken)
         where T : IDisposable
     {
         try
         {
-            return await making.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await generating.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            _ = making.ContinueWith(
+            _ = generating.ContinueWith(
                 m => DisposeAll(m.Result), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
             throw;
         }
     }
 
     public static void DisposeAll<T>(T[] made)
-        where T : IDisposable => Array.ForEach(made, m => m.Dispose());
+        where T : IDisposable
+    {
+        foreach (T key in made)
+        {
+            key.Dispose();
+        }
+    }
 }

@@ -11,7 +11,7 @@ internal sealed class KeyPool : IDisposable
 {
     private readonly ConcurrentQueue<Lazy<PrivateKey>> _keys;
     private readonly EtcdKeyAlgorithm _algorithm;
-    private readonly Task _making;
+    private readonly Task _generating;
     private volatile bool _isClosed;
 
     public KeyPool(EtcdKeyAlgorithm algorithm, int count)
@@ -21,9 +21,8 @@ internal sealed class KeyPool : IDisposable
 
         // Use a dedicated thread, because the SSH connections need the thread pool.
         Lazy<PrivateKey>[] all = [.. _keys];
-        _making = Task.Factory.StartNew(
-            () => Array.ForEach(all, key => _ = _isClosed ? null : key.Value),
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _generating = Task.Factory.StartNew(
+            () => Generate(all), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>Generates a key if the pool has none for the algorithm. The caller must dispose of the key.</summary>
@@ -34,14 +33,27 @@ internal sealed class KeyPool : IDisposable
     public void Dispose()
     {
         _isClosed = true;
-        _ = _making.ContinueWith(
-            _ =>
+        _ = _generating.ContinueWith(_ => DisposeUnusedKeys(), TaskScheduler.Default);
+    }
+
+    private void Generate(Lazy<PrivateKey>[] keys)
+    {
+        foreach (Lazy<PrivateKey> key in keys)
+        {
+            if (_isClosed)
             {
-                while (_keys.TryDequeue(out Lazy<PrivateKey>? key) && key.IsValueCreated)
-                {
-                    key.Value.Dispose();
-                }
-            },
-            TaskScheduler.Default);
+                return;
+            }
+
+            _ = key.Value;
+        }
+    }
+
+    private void DisposeUnusedKeys()
+    {
+        while (_keys.TryDequeue(out Lazy<PrivateKey>? key) && key.IsValueCreated)
+        {
+            key.Value.Dispose();
+        }
     }
 }

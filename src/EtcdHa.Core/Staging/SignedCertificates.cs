@@ -49,9 +49,13 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
             }
         }
 
-        return signed.All(s => s.Request is null) ? throw NotRequested(all[0])
-            : [.. signed.Where(s => s.Request is not null && members.Contains(s.Request.Member))
-                .Select(s => Stage(s.Pem, s.Request!, ca))];
+        if (signed.All(s => s.Request is null))
+        {
+            throw NotRequested(all[0]);
+        }
+
+        var selected = signed.Where(s => s.Request is not null && members.Contains(s.Request.Member));
+        return [.. selected.Select(s => Stage(s.Pem, s.Request!, ca))];
     }
 
     private void Check(string pem, Request request, string ca, bool force)
@@ -75,7 +79,8 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
 
     private EtcdMemberCertificate Stage(string pem, Request request, string ca)
     {
-        (EtcdMember member, string name) = (request.Member, request.Profile.Name);
+        EtcdMember member = request.Member;
+        string name = request.Profile.Name;
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.ExtraSansAndUsages(pem, request.Profile)
             .Select(more => $"{path}: the {name} certificate of member {member} has different SANs or key usages than requested ({more}). "

@@ -37,10 +37,10 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             return Describe(existing, EtcdChange.Unchanged) with { Topology = topology };
         }
 
-        Task<PemWithKey> making = Task.Run(
+        Task<PemWithKey> generating = Task.Run(
             () => CertificateFactory.CreateCa(topology.KeyAlgorithm, now, topology.CaCertificateValidity, rules, folder.NewKey),
             cancellationToken);
-        using PemWithKey made = (await KeyGeneration.AllOrNone([making]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
+        using PemWithKey made = (await KeyGeneration.AllOrNone([generating]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
 
         // Write the key first, as kubeadm does: a certificate without its key would be mistaken for an external CA.
         _files.Write(_keyPath, made.KeyPem.Span, secret: true, replace: false);
@@ -71,20 +71,23 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
         CertificateDocument imported = CertificateDocument.TryRead(certificates, out _)!;
         bool keepOldKey = oldKey is not null && imported.BelongsTo(oldKey.PublicKeyInfo);
-        bool differs = (oldPublicHalf is not null && !keepOldKey)
-            || (oldCertificate is not null && CertificateDocument.TryRead(oldCertificate, out _)?.Sha256 != imported.Sha256);
-        if (differs && !force)
+        bool hasOtherKey = oldPublicHalf is not null && !keepOldKey;
+        bool HasOtherCertificate()
+            => oldCertificate is not null && CertificateDocument.TryRead(oldCertificate, out _)?.Sha256 != imported.Sha256;
+        if ((hasOtherKey || HasOtherCertificate()) && !force)
         {
             throw new EtcdCertificateException(EtcdError.CaAlreadyExists, _certificatePath, certificatePath);
         }
 
         bool keyChanged = !keepOldKey && ReplaceKey(key);
         bool certificateChanged = _files.WriteText(_certificatePath, certificates) != EtcdChange.Unchanged;
-        return Describe(
-            new Pair(certificates, keepOldKey || key is not null),
-            !keyChanged && !certificateChanged ? EtcdChange.Unchanged
-                : oldCertificate is null && oldPublicHalf is null ? EtcdChange.Created
-                : EtcdChange.Updated);
+        EtcdChange status = EtcdChange.Unchanged;
+        if (keyChanged || certificateChanged)
+        {
+            status = oldCertificate is null && oldPublicHalf is null ? EtcdChange.Created : EtcdChange.Updated;
+        }
+
+        return Describe(new Pair(certificates, keepOldKey || key is not null), status);
     }
 
     /// <summary>Validates the files for <see cref="Import"/> without writing anything.</summary>
@@ -124,8 +127,12 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         CertificateKey? key = folder.ReadPublicKey(_keyPath);
         if (certificate is null)
         {
-            return key is null ? null
-                : throw new EtcdCertificateException(EtcdError.CaCertificateMissing, _keyPath, _certificatePath);
+            if (key is not null)
+            {
+                throw new EtcdCertificateException(EtcdError.CaCertificateMissing, _keyPath, _certificatePath);
+            }
+
+            return null;
         }
 
         Refuse(CertificateChecks.CheckCa(certificate, key, now), _certificatePath, _keyPath);
@@ -162,7 +169,12 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
                 bytes.AsSpan(0, Encoding.UTF8.Preamble.Length).Fill((byte)'\n');
             }
 
-            Encoding? wide = bytes is [0xFF, 0xFE, ..] ? Encoding.Unicode : bytes is [0xFE, 0xFF, ..] ? Encoding.BigEndianUnicode : null;
+            Encoding? wide = bytes switch
+            {
+                [0xFF, 0xFE, ..] => Encoding.Unicode,
+                [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode,
+                _ => null,
+            };
             RequirePem(path, bytes);
             if (wide is null)
             {
@@ -200,8 +212,9 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             return;
         }
 
-        (string input, string output) = path.Contains(' ', StringComparison.Ordinal)
-            ? ($"\"{path}\"", $"\"{path}.pem\"") : (path, path + ".pem");
+        string quote = path.Contains(' ', StringComparison.Ordinal) ? "\"" : "";
+        string input = $"{quote}{path}{quote}";
+        string output = $"{quote}{path}.pem{quote}";
         (string form, string command) = type switch
         {
             X509ContentType.Cert => ("a certificate in DER", $"openssl x509 -inform DER -in {input} -out {output}"),

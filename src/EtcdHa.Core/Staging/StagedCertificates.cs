@@ -58,9 +58,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         RefuseFindings(ca, leaves);
         RequirePermitted(ca, leaves.Where(leaf => !leaf.IsValid));
         string[] missing = [.. leaves.Where(leaf => !leaf.IsValid).Select(leaf => leaf.Profile.Name)];
-        return missing.Length > 0 && !ca.HasKey ? throw NoCaKey(missing)
-            : _files.Exists(folder.CertificatePath(member, KubeadmCertificates.CaName)) ? missing
-            : [KubeadmCertificates.CaName, .. missing];
+        if (missing.Length > 0 && !ca.HasKey)
+        {
+            throw NoCaKey(missing);
+        }
+
+        bool hasCaCopy = _files.Exists(folder.CertificatePath(member, KubeadmCertificates.CaName));
+        return hasCaCopy ? missing : [KubeadmCertificates.CaName, .. missing];
     }
 
     /// <summary>Throws if the staged CA cannot issue the invalid or missing certificates. Writes nothing.</summary>
@@ -213,15 +217,25 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         string? pem = _files.ReadText(folder.CertificatePath(member, profile.Name));
         using PrivateKey? key = folder.ReadKey(folder.KeyPath(member, profile.Name), out CertificateKey? publicHalf);
         CertificateKey? compared = keysWereRemoved ? CertificateKey.NotInspected : publicHalf;
-        IReadOnlyList<string> findings =
-            pem is not null
-                ? CertificateChecks.CheckLeaf(
-                    pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now)
-            : publicHalf is null ? []
-            : key is null ? [publicHalf.Problem!]
-            : key.Algorithm != topology.KeyAlgorithm ? [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"]
-            : [];
+        IReadOnlyList<string> findings = pem is null
+            ? FindingsOfLoneKey(key, publicHalf)
+            : CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now);
         return new Leaf(profile, pem, publicHalf is not null, findings);
+    }
+
+    private string[] FindingsOfLoneKey(PrivateKey? key, CertificateKey? publicHalf)
+    {
+        if (publicHalf is null)
+        {
+            return [];
+        }
+
+        if (key is null)
+        {
+            return [publicHalf.Problem!];
+        }
+
+        return key.Algorithm == topology.KeyAlgorithm ? [] : [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"];
     }
 
     internal static string WrongAlgorithm(PrivateKey key, EtcdTopology topology)
@@ -261,10 +275,19 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         StagingPath = folder.Path,
         Path = folder.CertificatesFolder(member),
         Certificates = certificates,
-        Status = certificates.All(c => c.Status == EtcdChange.Created) ? EtcdChange.Created
-            : caCopy == EtcdChange.Unchanged && certificates.All(c => c.Status == EtcdChange.Unchanged) ? EtcdChange.Unchanged
-            : EtcdChange.Updated,
+        Status = StatusOf(certificates, caCopy),
     };
+
+    private static EtcdChange StatusOf(IReadOnlyList<EtcdCertificate> certificates, EtcdChange caCopy)
+    {
+        if (certificates.All(c => c.Status == EtcdChange.Created))
+        {
+            return EtcdChange.Created;
+        }
+
+        bool isUnchanged = caCopy == EtcdChange.Unchanged && certificates.All(c => c.Status == EtcdChange.Unchanged);
+        return isUnchanged ? EtcdChange.Unchanged : EtcdChange.Updated;
+    }
 
     private EtcdCertificate Describe(CertificateProfile profile, string pem, EtcdChange status)
         => CertificateDocument.TryRead(pem, out _)!.Describe(

@@ -62,32 +62,36 @@ internal static class StagedMember
             .. CertificateChecks.CheckLeaf(certificate, key, ca, profile, expected: null, now)
                 .Select(text => $"{files[1].RelativePath}: {text}"),
         ];
-        return findings.Length == 0
-            ? new StagedClient(stagingPath, member, files, CertificateChecks.NotAfterOf(certificate)!.Value)
-            {
-                WrittenAt = File.GetLastWriteTimeUtc(folder.CertificatePath(member, profile.Name)),
-                Known =
-                [
-                    .. topology.Members.Select(m => ReadCertificate(folder, folder.CertificatePath(m, profile.Name))?.Document?.Sha256),
-                ],
-            }
-            : throw new EtcdCertificateException(
-                EtcdError.ClientFilesInvalid, folder.CertificatesFolder(member), string.Join("; ", findings))
+        if (findings.Length > 0)
+        {
+            throw new EtcdCertificateException(EtcdError.ClientFilesInvalid, folder.CertificatesFolder(member), string.Join("; ", findings))
             {
                 Subject = member,
             };
+        }
+
+        return new StagedClient(stagingPath, member, files, CertificateChecks.NotAfterOf(certificate)!.Value)
+        {
+            WrittenAt = File.GetLastWriteTimeUtc(folder.CertificatePath(member, profile.Name)),
+            Known = [.. topology.Members.Select(m => ReadCertificate(folder, folder.CertificatePath(m, profile.Name))?.Document?.Sha256)],
+        };
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file is not in the staging folder.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
-        string maker = folder.HasExternalCa(member) ? "Import-EtcdCertificate" : "New-EtcdCertificateSet";
+        string cmdlet = folder.HasExternalCa(member) ? "Import-EtcdCertificate" : "New-EtcdCertificateSet";
         return [.. names.Select(name =>
         {
             string path = folder.HostFilePath(member, name);
-            return new StagedFile(name, folder.Files.Read(path) ?? throw (name == KubeadmCertificates.CaKeyFile
-                ? new EtcdStagingException(EtcdError.StagingCaKeyMissing, path, member.Name)
-                : Missing(path, maker, member)));
+            if (folder.Files.Read(path) is not { } content)
+            {
+                throw name == KubeadmCertificates.CaKeyFile
+                    ? new EtcdStagingException(EtcdError.StagingCaKeyMissing, path, member.Name)
+                    : Missing(path, cmdlet, member);
+            }
+
+            return new StagedFile(name, content);
         })];
     }
 

@@ -37,9 +37,9 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         }
 
         bool replacesAll = replacement == CertificateReplacement.All;
-        PemWithKey[] made = await KeyGeneration.AllOrNone(leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsValid)
-            .Select(l => Task.Run(() => Request(l.Profile, l.KeepsKey && !replacesAll), cancellationToken)))
-            .OrDispose(cancellationToken).ConfigureAwait(false);
+        IEnumerable<Task<PemWithKey>> generating = leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsValid)
+            .Select(l => Task.Run(() => Request(l.Profile, l.KeepsKey && !replacesAll), cancellationToken));
+        PemWithKey[] made = await KeyGeneration.AllOrNone(generating).OrDispose(cancellationToken).ConfigureAwait(false);
         try
         {
             return [.. leaves.Select(l => l.Profile)
@@ -87,14 +87,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         string? certificate = _files.ReadText(folder.CertificatePath(member, profile.Name));
         string? request = _files.ReadText(folder.RequestPath(member, profile.Name));
         using PrivateKey? key = folder.ReadKey(folder.KeyPath(member, profile.Name), out CertificateKey? publicHalf);
-        string? finding = publicHalf is null
-                ? (certificate ?? request) is null
-                    ? null : $"{(certificate is null ? profile.RequestFile : profile.CertificateFile)}: the key is missing"
-            : publicHalf.Problem is { } problem ? $"{profile.KeyFile}: {problem}"
-            : key!.Algorithm != topology.KeyAlgorithm ? $"{profile.KeyFile}: {StagedCertificates.WrongAlgorithm(key, topology)}"
-            : certificate is not null && !CertificateChecks.IsKeyOf(certificate, publicHalf)
-                ? $"{profile.CertificateFile}: the certificate does not match its private key"
-            : null;
+        string? finding = KeyFinding(profile, key, publicHalf, certificate, request);
         List<string> findings = finding is null ? [] : [finding];
         if (request is not null && publicHalf?.PublicKeyInfo is not null
             && CertificateChecks.CheckRequest(request, publicHalf, profile) is [_, ..] differences)
@@ -103,6 +96,30 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         }
 
         return new Leaf(profile, publicHalf is not null, request is not null, findings);
+    }
+
+    private string? KeyFinding(
+        CertificateProfile profile, PrivateKey? key, CertificateKey? publicHalf, string? certificate, string? request)
+    {
+        if (publicHalf is null)
+        {
+            string file = certificate is null ? profile.RequestFile : profile.CertificateFile;
+            return certificate is null && request is null ? null : $"{file}: the key is missing";
+        }
+
+        if (publicHalf.Problem is { } problem)
+        {
+            return $"{profile.KeyFile}: {problem}";
+        }
+
+        if (key!.Algorithm != topology.KeyAlgorithm)
+        {
+            return $"{profile.KeyFile}: {StagedCertificates.WrongAlgorithm(key, topology)}";
+        }
+
+        return certificate is not null && !CertificateChecks.IsKeyOf(certificate, publicHalf)
+            ? $"{profile.CertificateFile}: the certificate does not match its private key"
+            : null;
     }
 
     private EtcdCertificateRequest Describe(CertificateProfile profile, EtcdChange status) => new()

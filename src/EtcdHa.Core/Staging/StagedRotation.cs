@@ -20,19 +20,19 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private const string New = "etcd/new-ca";
 
     private readonly StagingFiles _files = folder.Files;
-    private readonly (string Coming, string Leaving) _names = isRollback ? (Old, New) : (New, Old);
+    private readonly (string Target, string Outgoing) _names = isRollback ? (Old, New) : (New, Old);
 
     /// <summary>The file names of the old and the new CA, without extensions.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
     /// <summary>The CA that remains: the new CA, or the old CA in a rollback.</summary>
-    public StagedCa Target => new(folder, _names.Coming);
+    public StagedCa Target => new(folder, _names.Target);
 
     /// <summary>The CA that is removed: the old CA, or the new CA in a rollback.</summary>
-    public StagedCa Outgoing => new(folder, _names.Leaving);
+    public StagedCa Outgoing => new(folder, _names.Outgoing);
 
-    public string TargetPem => Certificate(_names.Coming);
-    public string OutgoingPem => Certificate(_names.Leaving);
+    public string TargetPem => Certificate(_names.Target);
+    public string OutgoingPem => Certificate(_names.Outgoing);
 
     /// <summary>The phase that started last, even if it did not complete; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? CurrentPhase
@@ -46,9 +46,12 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
             }
 
             string trusted = _files.ReadText(folder.CaCertificatePath) ?? "";
-            return trusted == TargetPem ? EtcdCaRotationPhase.RemoveOldCa
-                : trusted.StartsWith(TargetPem, StringComparison.Ordinal) ? EtcdCaRotationPhase.Reissue
-                : EtcdCaRotationPhase.TrustBoth;
+            if (trusted == TargetPem)
+            {
+                return EtcdCaRotationPhase.RemoveOldCa;
+            }
+
+            return trusted.StartsWith(TargetPem, StringComparison.Ordinal) ? EtcdCaRotationPhase.Reissue : EtcdCaRotationPhase.TrustBoth;
         }
     }
 
@@ -77,7 +80,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public void RequireKey(EtcdTopology topology)
     {
         AdoptCaKey();
-        string key = folder.CaPath(_names.Coming, ".key");
+        string key = folder.CaPath(_names.Target, ".key");
         if (!_files.Exists(key))
         {
             throw new EtcdCertificateException(
@@ -133,7 +136,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
             EtcdCaRotationPhase.Reissue => TargetPem + OutgoingPem,
             _ => TargetPem,
         };
-        Copy(folder.CaPath(phase == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
+        Copy(folder.CaPath(phase == EtcdCaRotationPhase.TrustBoth ? _names.Outgoing : _names.Target, ".key"), folder.CaKeyPath);
         _files.WriteText(folder.CaCertificatePath, trusted);
         IEnumerable<string> copies = topology.Members.Select(m => folder.CertificatePath(m, KubeadmCertificates.CaName));
         foreach (string copy in copies.Where(_files.Exists))
@@ -147,7 +150,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     {
         // The order is safe if interrupted. new-ca.crt goes first, because it marks a rotation in progress. old-ca.crt goes last, because
         // it shows the next command that the cleanup is unfinished.
-        string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
+        string[] inOrder = [New + ".crt", _names.Outgoing + ".key", _names.Target + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
             _files.Delete(folder.CaPath(file, ""));

@@ -127,14 +127,19 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return [];
         }
 
-        List<string> gone = [.. Directory.EnumerateFiles(folder, TemporaryPattern(path), new EnumerationOptions { AttributesToSkip = 0 })];
+        var withHidden = new EnumerationOptions { AttributesToSkip = 0 };
+        List<string> deleted = [.. Directory.EnumerateFiles(folder, TemporaryPattern(path), withHidden)];
         if (IsFile(path))
         {
-            gone.Add(path);
+            deleted.Add(path);
         }
 
-        gone.ForEach(FileRetry.Delete);
-        return gone;
+        foreach (string file in deleted)
+        {
+            FileRetry.Delete(file);
+        }
+
+        return deleted;
     });
 
     /// <summary>Lists the direct subfolders of a folder, excluding links. The list is empty if the folder does not exist.</summary>
@@ -204,8 +209,20 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     }
 
     /// <summary>The error is ERROR_SHARING_VIOLATION or ERROR_LOCK_VIOLATION on Windows, and EWOULDBLOCK on other systems.</summary>
-    public static bool IsHeld(Exception e) => e is IOException
-        && (OperatingSystem.IsWindows() ? (e.HResult & 0xFFFF) is 32 or 33 : e.HResult == (OperatingSystem.IsLinux() ? 11 : 35));
+    public static bool IsHeld(Exception e)
+    {
+        if (e is not IOException)
+        {
+            return false;
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            return (e.HResult & 0xFFFF) is 32 or 33;
+        }
+
+        return e.HResult == (OperatingSystem.IsLinux() ? 11 : 35);
+    }
 
     private void WriteAtomically(string path, ReadOnlySpan<byte> content, bool secret, bool overwrite)
     {
@@ -339,10 +356,17 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     {
         FileInfo info = new(path);
         FileAttributes found = info.Attributes;
-        return (int)found == -1 ? null
-            : found.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null
-                ? throw new EtcdStagingException(EtcdError.StagingPathIsLink, path)
-            : found.HasFlag(FileAttributes.Directory);
+        if ((int)found == -1)
+        {
+            return null;
+        }
+
+        if (found.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
+        {
+            throw new EtcdStagingException(EtcdError.StagingPathIsLink, path);
+        }
+
+        return found.HasFlag(FileAttributes.Directory);
     }
 
     private static string TemporaryPattern(string path) => $".{Path.GetFileName(path)}.*.tmp";

@@ -101,9 +101,15 @@ internal sealed class StagingFolder
 
     // Rejects a name that is unsafe in a path, such as "..", without relying on the topology's validation.
     public string MemberFolder(EtcdMember member)
-        => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
-            ? Join(Path, PortableName.Of(name))
-            : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
+    {
+        bool isSafe = member.Name is [not '.', ..] && member.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.');
+        if (!isSafe)
+        {
+            throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
+        }
+
+        return Join(Path, PortableName.Of(member.Name));
+    }
 
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
 

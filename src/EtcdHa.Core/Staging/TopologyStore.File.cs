@@ -48,8 +48,16 @@ internal static partial class TopologyStore
     /// <param name="map">Returns the new path, or null to remove the path. A setting whose last path is removed becomes unset.</param>
     public static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string?> map)
     {
-        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files is null or [] ? files
-            : files.Select(map).OfType<string>().ToArray() is { Length: > 0 } mapped ? mapped : null;
+        IReadOnlyList<string>? Map(IReadOnlyList<string>? files)
+        {
+            if (files is null or [])
+            {
+                return files;
+            }
+
+            string[] mapped = [.. files.Select(map).OfType<string>()];
+            return mapped.Length > 0 ? mapped : null;
+        }
 
         // "none", "SSH_AUTH_SOCK" and "$NAME" are not paths.
         string? MapAgent(string? agent)
@@ -114,9 +122,17 @@ internal static partial class TopologyStore
         }
 
         // A default kubeadmApiVersion is normally omitted. Keep it if the file has the field, so that the edit does not delete it.
-        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
-            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
-                ? $"kubeadmApiVersion: {api}\n" : ""));
+        YamlTree Tree(EtcdTopology topology)
+        {
+            string yaml = TextAt(path, topology);
+            if (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api
+                && KubeadmApiVersions.NonDefault(topology) is null)
+            {
+                yaml += $"kubeadmApiVersion: {api}\n";
+            }
+
+            return YamlTree.Parse(yaml);
+        }
     }
 
     /// <summary>Returns null if the file is missing or is not a valid topology.</summary>

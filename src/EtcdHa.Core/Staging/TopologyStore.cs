@@ -106,9 +106,9 @@ internal static partial class TopologyStore
         };
 
         // An earlier command may have been unable to write the ID to the file.
-        if (file.ClusterId == topology.ClusterId
-            || (topology.ClusterId is not null && TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
-                && id == topology.ClusterId))
+        bool IsIdConfirmedByStagedCopy()
+            => topology.ClusterId is not null && TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId == topology.ClusterId;
+        if (file.ClusterId == topology.ClusterId || IsIdConfirmedByStagedCopy())
         {
             return topology;
         }
@@ -141,17 +141,27 @@ internal static partial class TopologyStore
         string refresh = CommandText.Refresh(topology, stagingPath);
         if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
         {
-            return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
-                : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
-                : throw new EtcdStagingException(
-                    EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
+            if (staged.ClusterId is null || staged.ClusterId == topology.ClusterId)
+            {
+                return topology;
+            }
+
+            if (topology.ClusterId is null)
+            {
+                return topology with { ClusterId = staged.ClusterId };
+            }
+
+            throw new EtcdStagingException(EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
+        }
+
+        if (!topology.IsTokenGenerated || staged.InitialClusterToken is not { } token)
+        {
+            throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
         }
 
         // The cluster ID is computed from the token, so both must come from the staging folder.
         string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
-        return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
-            ? topology with { InitialClusterToken = token, ClusterId = clusterId }
-            : throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
+        return topology with { InitialClusterToken = token, ClusterId = clusterId };
     }
 
     /// <summary>The part of <see cref="Resolve"/> for the control plane hosts and the backup schedule.</summary>
@@ -164,9 +174,16 @@ internal static partial class TopologyStore
             return topology;
         }
 
-        EtcdTopology controlPlane = file?.ControlPlane is not null ? file
-            : staged?.ControlPlane is null || topology.ControlPlane is [] ? topology
-            : staged.WithControlPlaneHosts(topology.ControlPlaneHosts());
+        EtcdTopology controlPlane = topology;
+        if (file?.ControlPlane is not null)
+        {
+            controlPlane = file;
+        }
+        else if (staged?.ControlPlane is not null && topology.ControlPlane is not [])
+        {
+            controlPlane = staged.WithControlPlaneHosts(topology.ControlPlaneHosts());
+        }
+
         EtcdTopology current = topology with
         {
             ControlPlane = controlPlane.ControlPlane,
@@ -181,10 +198,15 @@ internal static partial class TopologyStore
 
     /// <summary>Fills in a missing caKeyHost from another copy, if the topology has that member.</summary>
     public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
-        => topology.CaKeyHost is null && staged is not null
-            && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
-                ? topology with { CaKeyHost = staged.CaKeyHost }
-                : topology;
+    {
+        if (topology.CaKeyHost is not null || staged is null)
+        {
+            return topology;
+        }
+
+        bool isApplicable = staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey);
+        return isApplicable ? topology with { CaKeyHost = staged.CaKeyHost } : topology;
+    }
 
     /// <summary>Throws if the staging folder belongs to another cluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
@@ -193,9 +215,12 @@ internal static partial class TopologyStore
     private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
     {
         EtcdTopology? staged = FindStaged(stagingPath);
-        return staged is null || IsSameCluster(staged, topology)
-            ? staged
-            : throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, topology);
+        if (staged is not null && !IsSameCluster(staged, topology))
+        {
+            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, topology);
+        }
+
+        return staged;
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the staging folder has no topology.</exception>
@@ -252,8 +277,9 @@ internal static partial class TopologyStore
     {
         // Accepting a data loss changes the UID and keeps the ID. One of the files may have missed that change.
         Ownership owner = ClusterIdentity.Of(topology).Owns(ClusterIdentity.Of(copy));
-        return (copy.ClusterId is not null && copy.ClusterId == topology.ClusterId)
-            || (owner == Ownership.Ours && copy.ClusterUid is not null && topology.ClusterUid is not null)
-            || (owner != Ownership.Foreign && copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address)));
+        bool hasSameId = copy.ClusterId is not null && copy.ClusterId == topology.ClusterId;
+        bool hasSameUid = owner == Ownership.Ours && copy.ClusterUid is not null && topology.ClusterUid is not null;
+        bool sharesAddress = copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
+        return hasSameId || hasSameUid || (owner != Ownership.Foreign && sharesAddress);
     }
 }

@@ -24,7 +24,12 @@ internal static class WorkstationFile
         }
 
         WriteAtomically(path, text);
-        return existing is null ? EtcdChange.Created : existing == text ? EtcdChange.Unchanged : EtcdChange.Updated;
+        if (existing is null)
+        {
+            return EtcdChange.Created;
+        }
+
+        return existing == text ? EtcdChange.Unchanged : EtcdChange.Updated;
     }
 
     private static string? Find(string path)
