@@ -81,11 +81,19 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     private static string Config(GoldenCase golden)
     {
         KubeadmEtcdConfig said = golden.Said();
-        bool isPages = said is { NodeName: not null, AdvertiseAddress: not null, KubernetesVersion: not null }
-            && said.ExtraArgs.Select(a => a.Name).Order(StringComparer.Ordinal).SequenceEqual(PageArguments)
-            && said.ServerCertSans.SequenceEqual([said.AdvertiseAddress])
-            && said.PeerCertSans.SequenceEqual([said.AdvertiseAddress]);
-        return !isPages ? Nothing : Cell(() =>
+        if (said is not { NodeName: not null, AdvertiseAddress: { } address, KubernetesVersion: not null })
+        {
+            return Nothing;
+        }
+
+        bool hasGuideArguments = said.ExtraArgs.Select(a => a.Name).Order(StringComparer.Ordinal).SequenceEqual(PageArguments);
+        bool hasGuideSans = said.ServerCertSans.SequenceEqual([address]) && said.PeerCertSans.SequenceEqual([address]);
+        if (!hasGuideArguments || !hasGuideSans)
+        {
+            return Nothing;
+        }
+
+        return Cell(() =>
         {
             EtcdTopology topology = KubeadmConfigImport.Read([new(golden.Name, golden.ConfigText)], null).Topology;
             return KubeadmConfigWriter.Write(topology, topology.Members.Single(m => m.Name == said.NodeName)) == golden.ConfigText;

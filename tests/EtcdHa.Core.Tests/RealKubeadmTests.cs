@@ -46,13 +46,21 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
                 string folder = Path.Combine(Committed, "kubeadm-" + version, name);
                 string[] changed = [.. files.Keys.Where(file => !IsCurrent(folder, file, files, version))];
                 differences.AddRange(changed.Select(file => Path.Combine(folder, file)));
-                Array.ForEach(update ? [] : changed, file => output.WriteLine($"kubeadm {version} now writes {Path.Combine(name, file)} as:\n{files[file]}"));
-
-                // The whole case is replaced, because certificates are valid only with the CA that signed them.
-                foreach ((string file, string text) in update && changed.Length > 0 ? files : [])
+                if (!update)
                 {
-                    Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder, file))!);
-                    File.WriteAllText(Path.Combine(folder, file), text);
+                    foreach (string file in changed)
+                    {
+                        output.WriteLine($"kubeadm {version} now writes {Path.Combine(name, file)} as:\n{files[file]}");
+                    }
+                }
+                else if (changed.Length > 0)
+                {
+                    // The whole case is replaced, because certificates are valid only with the CA that signed them.
+                    foreach ((string file, string text) in files)
+                    {
+                        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder, file))!);
+                        File.WriteAllText(Path.Combine(folder, file), text);
+                    }
                 }
             }
         }

@@ -50,15 +50,24 @@ internal static partial class Wording
             string key = call == 1 ? name : $"{name} #{call:00}";
             if (!Files.TryGetValue(path, out SortedDictionary<string, string>? entries))
             {
-                Files[path] = entries = Read(path);
+                entries = Read(path);
+                Files[path] = entries;
             }
 
             if (Approval.IsUpdating)
             {
                 // Drop the entries of deleted methods, and of calls that this test may no longer make.
                 HashSet<string> methods = [.. type.GetMethods().Select(method => method.Name)];
-                entries.Keys.Where(old => !methods.Contains(old.Split('(', ' ')[0]) || (call == 1 && old.StartsWith(name + " #", StringComparison.Ordinal)))
-                    .ToList().ForEach(old => entries.Remove(old));
+                foreach (string old in entries.Keys.ToList())
+                {
+                    bool isOfDeletedMethod = !methods.Contains(old.Split('(', ' ')[0]);
+                    bool isOfLaterCall = call == 1 && old.StartsWith(name + " #", StringComparison.Ordinal);
+                    if (isOfDeletedMethod || isOfLaterCall)
+                    {
+                        entries.Remove(old);
+                    }
+                }
+
                 entries[key] = actual;
                 Directory.CreateDirectory(Folder);
                 File.WriteAllText(path, string.Join('\n', entries.Select(entry => $"{entry.Key}\n{entry.Value}")));
@@ -84,7 +93,8 @@ internal static partial class Wording
             }
             else if (line.Length > 0)
             {
-                entries.Add(key = line, "");
+                key = line;
+                entries.Add(key, "");
             }
         }
 

@@ -46,9 +46,18 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
     {
-        HasNoSpaceAlarm &= call.ErrorId != EtcdMaintenance.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId;
-        object answer = typeof(T) == typeof(UidKey) ? new UidKey(Running?.ClusterUid, long.MaxValue) : call.ErrorId == EtcdMaintenance.Alarms.ErrorId ? new[] { ("1", EtcdAlarmKind.NoSpace) }
-            : call.ErrorId == EtcdMaintenance.Write.ErrorId ? 1L : true;
+        if (call.ErrorId == EtcdMaintenance.Disarm("1", EtcdAlarmKind.NoSpace).ErrorId)
+        {
+            HasNoSpaceAlarm = false;
+        }
+
+        object answer = call switch
+        {
+            _ when typeof(T) == typeof(UidKey) => new UidKey(Running?.ClusterUid, long.MaxValue),
+            _ when call.ErrorId == EtcdMaintenance.Alarms.ErrorId => new[] { ("1", EtcdAlarmKind.NoSpace) },
+            _ when call.ErrorId == EtcdMaintenance.Write.ErrorId => 1L,
+            _ => true,
+        };
         return Task.FromResult((T)answer);
     }
 

@@ -37,10 +37,10 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public IReadOnlyList<EtcdClusterMember>? Members { get; set; }
 
     /// <summary>Handles a membership change.</summary>
-    public Action<MemberChange> Change { get; init; } = _ => throw new NotSupportedException();
+    public Action<MemberChange> Change { get; set; } = _ => throw new NotSupportedException();
 
     /// <summary>Returns a member's hash at a revision.</summary>
-    public Func<EtcdMember, long, EtcdDataHash> Hash { get; init; } = (_, _) => new(1, 0, 1);
+    public Func<EtcdMember, long, EtcdDataHash> Hash { get; set; } = (_, _) => new(1, 0, 1);
 
     /// <summary>Writes a snapshot to the stream.</summary>
     public Func<Stream, Task> Snapshot { get; init; } = _ => throw new NotSupportedException();

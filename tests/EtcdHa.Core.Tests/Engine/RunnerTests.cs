@@ -116,10 +116,20 @@ public sealed class RunnerTests : IDisposable
     [InlineData(false, EtcdRunOutcome.Failed)]
     public async Task A_phase_can_continue_without_a_failed_host_until_a_later_phase_cannot(bool canContinue, EtcdRunOutcome expected)
     {
+        Task RequireAllHosts()
+        {
+            if (!canContinue)
+            {
+                throw new HostsFailedException();
+            }
+
+            return Task.CompletedTask;
+        }
+
         EtcdOperation run = await RunAsync(context =>
         [
             Changing("a") with { Apply = _ => ReportHost(context), ContinuesWithoutFailedHosts = true },
-            Changing("b") with { Apply = _ => canContinue ? Task.CompletedTask : throw new HostsFailedException() },
+            Changing("b") with { Apply = _ => RequireAllHosts() },
             Changing("c"),
         ]);
 
@@ -164,7 +174,13 @@ public sealed class RunnerTests : IDisposable
             Changing("swap") with { Pending = Change.OnHosts(["infra0", "infra1"], "stop etcd"), IsPointOfNoReturn = true },
         ];
 
-        Assert.Null(await Context.RunAsync(context => new Listed(context, () => Plan(phases)), plan => Task.FromResult((shown = plan) == "")));
+        Task<bool> Decline(string plan)
+        {
+            shown = plan;
+            return Task.FromResult(false);
+        }
+
+        Assert.Null(await Context.RunAsync(context => new Listed(context, () => Plan(phases)), Decline));
 
         Assert.Equal(
             """

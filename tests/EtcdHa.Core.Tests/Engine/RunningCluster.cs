@@ -165,7 +165,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
         _etcds[member].Dispose();
         byte[] data = await File.ReadAllBytesAsync(path, Token);
-        while (data.AsSpan().IndexOf(desired) is var at and >= 0)
+        for (int at = data.AsSpan().IndexOf(desired); at >= 0; at = data.AsSpan().IndexOf(desired))
         {
             Encoding.UTF8.GetBytes(other).CopyTo(data, at);
         }
@@ -187,7 +187,11 @@ internal sealed class RunningCluster : IAsyncDisposable
             _hosts[IndexOf(member)].Write(MemberSteps.ManifestPath, EtcdManifest.Write(Topology, member), "600");
         }
 
-        _etcds.ForEach(etcd => etcd.Kill());
+        foreach (HostProcess etcd in _etcds)
+        {
+            etcd.Kill();
+        }
+
         _kubelets = Task.WhenAll(Enumerable.Range(0, _hosts.Count).Select(RunKubeletAsync));
     }
 
@@ -262,7 +266,11 @@ internal sealed class RunningCluster : IAsyncDisposable
         await _ending.CancelAsync();
         await _kubelets;
         _ending.Dispose();
-        _etcds.ForEach(etcd => etcd.Dispose());
+        foreach (HostProcess etcd in _etcds)
+        {
+            etcd.Dispose();
+        }
+
         foreach (TestHost host in _hosts)
         {
             await host.DisposeAsync();
@@ -307,7 +315,8 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private HostProcess Start(TestHost host, EtcdMember member)
     {
-        (string client, string peers) = ($"https://{member.Address}:2379", $"https://{member.Address}:2380");
+        string client = $"https://{member.Address}:2379";
+        string peers = $"https://{member.Address}:2380";
         string[] arguments =
         [
             "/usr/bin/dash", "-c", $"exec \"$@\" > {host.Root}/etcd.log 2>&1", "sh", TestEtcdCluster.EtcdPath!,

@@ -185,7 +185,12 @@ internal sealed class TestCluster : IAsyncDisposable
         {
             foreach (Failure failure in e.Failures)
             {
-                Failures[failure.Member ?? throw failure.Error] = failure.Error;
+                if (failure.Member is null)
+                {
+                    throw failure.Error;
+                }
+
+                Failures[failure.Member] = failure.Error;
             }
 
             return e.Operation;
@@ -205,7 +210,11 @@ internal sealed class TestCluster : IAsyncDisposable
         await _kubelets;
         _ending.Dispose();
         await Hosts.DisposeAsync();
-        _etcds.Keys.ToList().ForEach(StopEtcd);
+        foreach (string member in _etcds.Keys.ToList())
+        {
+            StopEtcd(member);
+        }
+
         foreach (TestHost host in _hosts)
         {
             await host.DisposeAsync();

@@ -151,10 +151,7 @@ public sealed class DroppedConnectionTests
         FaultySshConnector connector = new(FakeSshTransport.Scripted(_ => (0, "", "")))
         {
             OnCommand = command => command == 1 ? new SshFault { BreakInputAt = 5 } : null,
-            OnConnect = connection => connection != 2 ? null
-                : errorId == "SshAuthenticationFailed" ? new EtcdSshAuthenticationException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "")
-                : errorId == "SshHostKeyChanged" ? new EtcdSshHostKeyException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "a", "b", "c", "d", "e", "f")
-                : new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y"),
+            OnConnect = connection => connection == 2 ? ConnectError(Enum.Parse<EtcdError>(errorId)) : null,
         };
         await using HostSession session = await OpenAsync(connector);
 
@@ -263,12 +260,29 @@ public sealed class DroppedConnectionTests
         Assert.False(File.Exists(host["/var/lib/etcdha/run"]), "the run did not come to its end in the journal, " + when);
     }
 
-    private static void Restore(TestHost host) => Array.ForEach(Files, file => File.WriteAllText(host[file.Path], "old"));
+    private static Exception ConnectError(EtcdError error) => error switch
+    {
+        EtcdError.SshAuthenticationFailed => new EtcdSshAuthenticationException(error, "x", "y", "z", ""),
+        EtcdError.SshHostKeyChanged => new EtcdSshHostKeyException(error, "x", "y", "z", "a", "b", "c", "d", "e", "f"),
+        _ => new EtcdSshException(error, "x", "y"),
+    };
+
+    private static void Restore(TestHost host)
+    {
+        foreach (FileStep file in Files)
+        {
+            File.WriteAllText(host[file.Path], "old");
+        }
+    }
 
     private static async Task<TestHost> WithOldFilesAsync(string shell = "/usr/bin/dash")
     {
         TestHost host = await TestHost.CreateAsync(shell);
-        Array.ForEach(Files, file => host.Write(file.Path, "old", file.Mode == 0x180 ? "600" : "644"));
+        foreach (FileStep file in Files)
+        {
+            host.Write(file.Path, "old", file.Mode == 0x180 ? "600" : "644");
+        }
+
         return host;
     }
 }

@@ -67,18 +67,20 @@ public sealed class HostAnswerFuzzTests
     public void Response_parsers_throw_only_module_exceptions_for_any_text()
     {
         Prop.ForAll(Text.ToArbitrary(), text =>
-            TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]))
-            && TypedOnly(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []))
-            && TypedOnly(() => StatScript.ReadUnitLine(Answer(text)))
-            && TypedOnly(() => PlacedKey.Read(Answer(text), ""))
-            && TypedOnly(() => FileRead.Parse([new(FileReadKind.Text, "/etc/a")], Answer(text), []))
-            && TypedOnly(() => DataDirectoryState.Read(Answer(text), Samples.Page()))
-            && TypedOnly(() => RuntimeFacts.Read(text))
-            && TypedOnly(() => KubeletJournal.Excerpt(text))
-            && TypedOnly(() => RunJournalReader.ReadAll(Answer(text)))
-            && TypedOnly(() => RunJournalReader.Earlier(Answer(text)))
-            && TypedOnly(() => RunText.Refusal(new RemoteOutput("infra0", "try", 90, Encoding.UTF8.GetBytes(text), default)))
-            && TypedOnly(() => KubeletRelease.Read(text))).Check(Seeded);
+        {
+            TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]));
+            TypedOnly(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []));
+            TypedOnly(() => StatScript.ReadUnitLine(Answer(text)));
+            TypedOnly(() => PlacedKey.Read(Answer(text), ""));
+            TypedOnly(() => FileRead.Parse([new(FileReadKind.Text, "/etc/a")], Answer(text), []));
+            TypedOnly(() => DataDirectoryState.Read(Answer(text), Samples.Page()));
+            TypedOnly(() => RuntimeFacts.Read(text));
+            TypedOnly(() => KubeletJournal.Excerpt(text));
+            TypedOnly(() => RunJournalReader.ReadAll(Answer(text)));
+            TypedOnly(() => RunJournalReader.Earlier(Answer(text)));
+            TypedOnly(() => RunText.Refusal(new RemoteOutput("infra0", "try", 90, Encoding.UTF8.GetBytes(text), default)));
+            TypedOnly(() => KubeletRelease.Read(text));
+        }).Check(Seeded);
     }
 
     [Fact]
@@ -86,9 +88,11 @@ public sealed class HostAnswerFuzzTests
     {
         Gen<string> number = Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
         Prop.ForAll(number.ToArbitrary(), number.ToArbitrary(), number.ToArbitrary(), (a, b, c) =>
+        {
             TypedOnly(() => StatScript.Read(
-                Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"), ["/etc/a"], ["kubelet.service"]))
-            && TypedOnly(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")))).Check(Seeded);
+                Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"), ["/etc/a"], ["kubelet.service"]));
+            TypedOnly(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")));
+        }).Check(Seeded);
     }
 
     [Fact]
@@ -149,25 +153,23 @@ public sealed class HostAnswerFuzzTests
             isCut = cut;
             for (position = 0; position < length; position++)
             {
-                bool isRead = TypedOnly(() => StatScript.Read(
+                TypedOnly(() => StatScript.Read(
                     shell.RunAsync(new RemoteScript("look", "true"), CancellationToken.None).GetAwaiter().GetResult().Answer, ["/etc/a"], []));
-                Assert.True(isRead);
             }
         }
     }
 
     private static RemoteAnswer Answer(string text) => new("infra0", text);
 
-    private static bool TypedOnly(Func<object?> read)
+    private static void TypedOnly(Func<object?> read)
     {
         try
         {
             read();
-            return true;
         }
         catch (EtcdHaException)
         {
-            return true;
+            // Any other exception fails the test.
         }
     }
 }

@@ -39,7 +39,12 @@ public sealed class KnownAnswerTests
     }
 
     private static void Write(TestHost host, string age)
-        => Array.ForEach(["a", "b", "c"], name => host.Write($"/etc/{name}", $"text|{age} {name}\n"));
+    {
+        foreach (string name in (string[])["a", "b", "c"])
+        {
+            host.Write($"/etc/{name}", $"text|{age} {name}\n");
+        }
+    }
 
     private static HostQuery Text(string name) => new($"cat /etc/{name}") { Steps = [new DirectoryStep($"/etc/{name}", 0, false)] };
 }

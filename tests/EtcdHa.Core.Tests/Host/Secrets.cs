@@ -8,7 +8,11 @@ internal static class Secrets
     public static SecureString Secure(string text)
     {
         SecureString secret = new();
-        Array.ForEach(text.ToCharArray(), secret.AppendChar);
+        foreach (char c in text)
+        {
+            secret.AppendChar(c);
+        }
+
         return secret;
     }
 }

@@ -25,6 +25,8 @@ internal sealed class TestHost : IAsyncDisposable
 
     private readonly LocalShellTransport _shell;
     private readonly RecordingTransport _transport;
+    private HostNamespaces? _namespaces;
+    private HostSession? _session;
 
     private TestHost(string shell)
     {
@@ -53,9 +55,9 @@ internal sealed class TestHost : IAsyncDisposable
 
     public LocalShellTransport Shell => _shell;
 
-    public HostNamespaces Namespaces { get; private set; } = null!;
+    public HostNamespaces Namespaces => _namespaces ?? throw new InvalidOperationException("CreateAsync has not finished.");
 
-    public HostSession Session { get; private set; } = null!;
+    public HostSession Session => _session ?? throw new InvalidOperationException("CreateAsync has not finished.");
 
     /// <summary>Connects to this host, regardless of the target.</summary>
     public ISshConnector Connector => new FakeSshConnector(_ => _transport);
@@ -79,10 +81,10 @@ internal sealed class TestHost : IAsyncDisposable
         Assert.SkipUnless(CanUnshare.Value, "needs root, and PID and mount namespaces");
         Assert.SkipUnless(File.Exists(shell), shell + " is not installed");
         var host = new TestHost(shell);
-        host.Namespaces = await HostNamespaces.CreateAsync(
+        host._namespaces = await HostNamespaces.CreateAsync(
             $"cd {host.Root} && mount --bind etc /etc && mount --bind var-lib /var/lib && mount --bind cgroup /sys/fs/cgroup && mount --bind run /run");
         host._shell.Launcher = [.. host.Namespaces.Enter, "/usr/bin/env", "-C", host._shell.Home];
-        host.Session = await host.OpenAsync("20261126T104227Z-00000001");
+        host._session = await host.OpenAsync("20261126T104227Z-00000001");
         return host;
     }
 
@@ -106,10 +108,23 @@ internal sealed class TestHost : IAsyncDisposable
     public static MemberTarget Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
 
     /// <summary>Maps a path on the host to its path on this machine.</summary>
-    public string this[string path] => path.StartsWith("/etc/", StringComparison.Ordinal) || path.StartsWith("/run/", StringComparison.Ordinal) ? Root + path
-        : path.StartsWith("/var/lib/", StringComparison.Ordinal) ? Path.Combine(Root, "var-lib", path["/var/lib/".Length..])
-        : path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(HomeOfUser, path[2..])
-        : path;
+    public string this[string path]
+    {
+        get
+        {
+            if (path.StartsWith("/etc/", StringComparison.Ordinal) || path.StartsWith("/run/", StringComparison.Ordinal))
+            {
+                return Root + path;
+            }
+
+            if (path.StartsWith("/var/lib/", StringComparison.Ordinal))
+            {
+                return Path.Combine(Root, "var-lib", path["/var/lib/".Length..]);
+            }
+
+            return path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(HomeOfUser, path[2..]) : path;
+        }
+    }
 
     /// <summary>Installs a script as a program of the host.</summary>
     public void Install(string name, string script) => _shell.Install(name, script);

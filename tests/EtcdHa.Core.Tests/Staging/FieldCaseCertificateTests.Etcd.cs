@@ -112,19 +112,24 @@ public sealed partial class ThirdPartyCertificateTests
         var member = new EtcdMember("infra0", _address);
         EtcdTopology topology = Make.Topology(members: [member]) with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         await _staging.Requests(topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
-        (string authority, string leaf) = (ca + ".crt", _temporary["leaf.crt"]);
+        string authority = ca + ".crt";
+        string leaf = _temporary["leaf.crt"];
         await OpenSsl.RunAsync(
         [
             "x509", "-req", "-in", _staging.RequestPath(member, Server), "-CA", authority, "-CAkey", ca + ".key",
             "-copy_extensions", "copy", .. signing ?? [], "-out", leaf,
         ]);
-        Array.ForEach([authority, leaf], file => File.WriteAllText(file, File.ReadAllText(file), encoding ?? Encoding.ASCII));
+        foreach (string file in (string[])[authority, leaf])
+        {
+            File.WriteAllText(file, File.ReadAllText(file), encoding ?? Encoding.ASCII);
+        }
 
         Exception? refusal = Record.Exception(() =>
         {
             _staging.Ca.Import(authority, null, Now, force: false);
             Assert.Single(new SignedCertificates(_staging, topology, leaf, Now).Import([member], force: false));
-            (authority, leaf) = (_staging.CaCertificatePath, _staging.HostFilePath(member, Server + ".crt"));
+            authority = _staging.CaCertificatePath;
+            leaf = _staging.HostFilePath(member, Server + ".crt");
         });
         string key = _staging.HostFilePath(member, Server + ".key");
         string said = await GoHandshake.VerdictAsync(_address, authority, leaf, key, _temporary["etcd"]);

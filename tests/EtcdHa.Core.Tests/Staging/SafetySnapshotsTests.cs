@@ -10,7 +10,10 @@ public sealed class SafetySnapshotsTests
         using var files = new TemporaryFolder();
         SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;
         string[] paths = [.. Enumerable.Range(0, 5).Select(day => snapshots.Prepare(DateTimeOffset.UnixEpoch.AddDays(day)))];
-        Array.ForEach(paths, path => File.WriteAllText(path, "secrets"));
+        foreach (string path in paths)
+        {
+            File.WriteAllText(path, "secrets");
+        }
 
         // The clock was set back before the new snapshot was saved.
         snapshots.Prune(paths[0]);
@@ -24,7 +27,11 @@ public sealed class SafetySnapshotsTests
         using var files = new TemporaryFolder();
         SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;
         string[] paths = [.. Enumerable.Range(0, 4).Select(day => snapshots.Prepare(DateTimeOffset.UnixEpoch.AddDays(day)))];
-        Array.ForEach(paths, path => File.WriteAllText(path, "secrets"));
+        foreach (string path in paths)
+        {
+            File.WriteAllText(path, "secrets");
+        }
+
         string[] marked = [.. paths[1..3].Select(SafetySnapshots.MarkAfterLoss)];
 
         snapshots.Prune(paths[3]);

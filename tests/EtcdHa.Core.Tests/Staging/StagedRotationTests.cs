@@ -140,7 +140,10 @@ public sealed class StagedRotationTests : IDisposable
         _rotation.Enter(EtcdCaRotationPhase.RemoveOldCa, _topology);
         Assert.False(_rotation.IsCleanupPending);
         string own = File.ReadAllText(_staging.CaKeyPath);
-        Array.ForEach(deleted, file => File.Delete(_temporary["staging/pki/etcd/" + file]));
+        foreach (string file in deleted)
+        {
+            File.Delete(_temporary["staging/pki/etcd/" + file]);
+        }
 
         Assert.True(_rotation.IsCleanupPending);
         Assert.Throws<EtcdCertificateException>(() => _rotation.Enter(EtcdCaRotationPhase.RemoveOldCa, _topology));

@@ -100,7 +100,8 @@ public sealed class DecisionTests(ITestOutputHelper output)
         Assert.True(!isDone || findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance), "a healthy cluster has a problem");
         if (isDone)
         {
-            return known[key] = 0;
+            known[key] = 0;
+            return 0;
         }
 
         foreach (EtcdFinding finding in findings.Where(f => f.IsProblem))
@@ -110,7 +111,9 @@ public sealed class DecisionTests(ITestOutputHelper output)
                 trace.Add($"  {finding.Id}: {action}");
                 if (model.Run(finding, action, hostsReturn) is { } next)
                 {
-                    return known[key] = Follow(next, null, hostsReturn, known, trace) + (action.Cmdlet.Length > 0 ? 1 : 0);
+                    int commands = Follow(next, null, hostsReturn, known, trace) + (action.Cmdlet.Length > 0 ? 1 : 0);
+                    known[key] = commands;
+                    return commands;
                 }
             }
         }
@@ -148,7 +151,12 @@ public sealed class DecisionTests(ITestOutputHelper output)
 
         void Refuses(bool applies, string rule, int[] targets, params ClusterOperation[] operations)
         {
-            foreach (ClusterOperation operation in applies ? operations : [])
+            if (!applies)
+            {
+                return;
+            }
+
+            foreach (ClusterOperation operation in operations)
             {
                 ChangeRequest request = new(operation, [.. targets.Select(i => facts.Topology.Members[i])]);
                 Assert.True(request.Refusal(facts) is not null, $"{rule} by {operation}");

@@ -96,7 +96,18 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
     public Data Other => Expected == Data.Own ? Data.Older : Data.Own;
 
     /// <summary>The data that is served with a quorum; null if there is no quorum.</summary>
-    public Data? Live => HasQuorum(Expected) ? Expected : HasQuorum(Other) ? Other : null;
+    public Data? Live
+    {
+        get
+        {
+            if (HasQuorum(Expected))
+            {
+                return Expected;
+            }
+
+            return HasQuorum(Other) ? Other : null;
+        }
+    }
 
     public bool IsHealthy => Live == Expected && Indexes.All(i => Serves(i) && Hosts[i].IsReachable);
 
@@ -135,7 +146,8 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
 
     private bool HasQuorum(Data data)
     {
-        (int running, int voters) = (0, 0);
+        int running = 0;
+        int voters = 0;
         for (int i = 0; i < Hosts.Length; i++)
         {
             running += Votes(data, i) ? 1 : 0;

@@ -112,7 +112,9 @@ internal static class ModelFacts
 
     private static InspectedHost Inspect(ModelCluster model, int index, Pod etcd)
     {
-        (EtcdMember member, Data data, int size) = (Members[index], model.Hosts[index].Data, model.Hosts.Length);
+        EtcdMember member = Members[index];
+        Data data = model.Hosts[index].Data;
+        int size = model.Hosts.Length;
         Unfinished unfinished = data == Data.Foreign ? Unfinished.None : model.Unfinished;
         EtcdTopology installed = TopologyOf(size, data == Data.Empty ? Data.Own : data);
 
@@ -120,17 +122,28 @@ internal static class ModelFacts
         string manifest = EtcdManifest.Write(installed with { ClusterId = null, ImageTag = model.IsHeld(index) ? "3.4.23-0" : "3.5.16-0" }, member);
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
         EtcdProcess[] processes = etcd == Pod.Running ? [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))] : [];
-        EtcdDataOwner owner = data == Data.Empty ? EtcdDataOwner.None : data == model.Expected ? EtcdDataOwner.ThisMember : EtcdDataOwner.AnotherCluster;
+        EtcdDataOwner owner = data switch
+        {
+            Data.Empty => EtcdDataOwner.None,
+            _ when data == model.Expected => EtcdDataOwner.ThisMember,
+            _ => EtcdDataOwner.AnotherCluster,
+        };
         HostEtcd host = new(processes, processes, IsKubeletRunning: true, etcd is Pod.Running or Pod.Exited ? manifest : null, new(owner, $"{data} data"))
         {
             Stopped = etcd == Pod.Stopped ? manifest : null,
             DataIds = data == Data.Empty ? null : new WalMetadata((ulong)index + 1, Convert.ToUInt64(installed.ClusterId, 16)),
         };
+        PlacedCertificate ownCa = unfinished is Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere ? BothCas : CaFile;
+        Dictionary<(string, string), PlacedCertificate> leaves = data switch
+        {
+            Data.Foreign => ForeignLeaves,
+            Data.Older when model.Workstation == Workstation.OldCertificates => OldLeaves,
+            _ => Leaves,
+        };
         Dictionary<string, PlacedCertificate> certificates = new()
         {
-            [KubeadmCertificates.CaName] = data == Data.Foreign ? new(OtherCa.Pem, Make.Now)
-                : unfinished is Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere ? BothCas : CaFile,
-            [Peer] = (data == Data.Foreign ? ForeignLeaves : data == Data.Older && model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves)[(member.Name, Peer)],
+            [KubeadmCertificates.CaName] = data == Data.Foreign ? new(OtherCa.Pem, Make.Now) : ownCa,
+            [Peer] = leaves[(member.Name, Peer)],
         };
         bool isSwapped = unfinished == Unfinished.RestoreSwapped;
         RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
@@ -170,10 +183,20 @@ internal static class ModelFacts
 
         EtcdQuorumMember Entry(int i)
         {
-            (ModelHost host, string id, bool serves) = (model.Hosts[i], $"{i + 1}", model.Serves(i));
+            ModelHost host = model.Hosts[i];
+            string id = $"{i + 1}";
+            bool serves = model.Serves(i);
             bool answers = model.Runs(i) && host.Data is Data.Own or Data.Older;
             bool isLearner = model.RoleIn(live ?? host.Data, i) == Role.Learner && (live is not null || answers);
             bool follows = answers && host.Data == live;
+            bool isKnownToBeStopped = host.IsReachable && !model.Runs(i);
+            (EtcdServingState state, string reason) = (serves, answers, isKnownToBeStopped) switch
+            {
+                (true, _, _) => (EtcdServingState.Serving, ""),
+                (_, true, _) => (EtcdServingState.NotServing, "no leader"),
+                (_, _, true) => (EtcdServingState.NotServing, "connection refused"),
+                _ => (EtcdServingState.Unknown, "connection refused"),
+            };
             EtcdEndpointHealth health = new() { Endpoint = "", Member = Members[i], Healthy = follows, Took = default };
             return new()
             {
@@ -183,9 +206,8 @@ internal static class ModelFacts
                 PeerUrls = live is null ? [] : [$"https://{Members[i].Address}:2380"],
                 IsLearner = isLearner,
                 IsLeader = serves && id == leader,
-                ServingState = serves ? EtcdServingState.Serving
-                    : answers || (host.IsReachable && !model.Runs(i)) ? EtcdServingState.NotServing : EtcdServingState.Unknown,
-                Reason = serves ? "" : answers ? "no leader" : "connection refused",
+                ServingState = state,
+                Reason = reason,
                 Health = !answers ? health : health with
                 {
                     HasQuorum = serves,

@@ -15,8 +15,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,
         EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
         EtcdActionCondition.HostIsGone => !hostsReturn,
-        EtcdActionCondition.ProblemPersists => model.Indexes.All(i => !model.Hosts[i].IsReachable || model.Hosts[i].Data != model.Expected
-            || model.Runs(i) || model.IsRejected(i) || model.Hosts[i].Role != Role.Voter),
+        EtcdActionCondition.ProblemPersists => !model.Indexes.Any(IsStartableVoter),
         _ => false,
     };
 
@@ -58,6 +57,14 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Require(request.IsReady(facts), "the command would wait for a member or miss a host");
     }
 
+    private bool IsStartableVoter(int index)
+    {
+        ModelHost host = model.Hosts[index];
+        bool isVoterWithData = host.Role == Role.Voter && host.Data == model.Expected;
+        bool isStopped = !model.Runs(index) && !model.IsRejected(index);
+        return host.IsReachable && isVoterWithData && isStopped;
+    }
+
     private EtcdMember[] MembersAt(IEnumerable<int> indexes) => [.. indexes.Select(i => facts.Topology.Members[i])];
 
     private ModelCluster? Manual(EtcdFinding finding, EtcdAction action, bool hostsReturn)
@@ -65,14 +72,24 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         int[] members = Indexes(action.Members);
         if (action.Condition == EtcdActionCondition.HostCanReturn || finding.Id == EtcdFindingId.CheckFailed)
         {
-            return model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h) is var next
-                && !next.Hosts.SequenceEqual(model.Hosts) ? next : null;
+            ModelCluster next = model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h);
+            return next.Hosts.SequenceEqual(model.Hosts) ? null : next;
         }
 
-        return finding.Id == EtcdFindingId.CaRotationUnfinished ? model with { Unfinished = Unfinished.CaRotationHere }
-            : members.Length == 0 || members.Any(i => model.Hosts[i].IsUsable) ? null
-            : model.Live == Data.Own ? model.With(members, h => h with { Role = Role.Removed }) // etcdctl member remove
-            : model.With(members, h => new(h.Role, Data.Empty, Pod.NoManifest)); // New hosts
+        if (finding.Id == EtcdFindingId.CaRotationUnfinished)
+        {
+            return model with { Unfinished = Unfinished.CaRotationHere };
+        }
+
+        if (members.Length == 0 || members.Any(i => model.Hosts[i].IsUsable))
+        {
+            return null;
+        }
+
+        // With a quorum, the operator runs etcdctl member remove. Otherwise the operator provides new hosts.
+        return model.Live == Data.Own
+            ? model.With(members, h => h with { Role = Role.Removed })
+            : model.With(members, h => new(h.Role, Data.Empty, Pod.NoManifest));
     }
 
     // The refresh adopts the cluster that has a quorum, or else the cluster ID of the majority. Without a majority, it keeps the topology's
@@ -81,8 +98,9 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int Count(Data data) => model.Hosts.Count(h => h.IsReachable && h.Data == data);
         Require(model.Live is { } live ? Count(live) > 0 : model.Hosts.Any(h => h.IsUsable), "no host shows the cluster");
-        Data found = model.Live
-            ?? (2 * Count(model.Other) > model.Hosts.Length || (Count(model.Expected) == 0 && Count(model.Other) > 0) ? model.Other : model.Expected);
+        bool mostHaveOtherData = 2 * Count(model.Other) > model.Hosts.Length;
+        bool onlyOtherDataIsLeft = Count(model.Expected) == 0 && Count(model.Other) > 0;
+        Data found = model.Live ?? (mostHaveOtherData || onlyOtherDataIsLeft ? model.Other : model.Expected);
         return model with
         {
             Workstation = found == Data.Own ? Workstation.Fresh : Workstation.OldClusterId,
@@ -136,7 +154,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private ModelCluster RestoreFrom(EtcdAction action)
     {
-        int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember")), source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
+        int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember"));
+        int[] source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
         Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))), action);
         Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
@@ -151,8 +170,11 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     }
 
     private static ModelCluster Changed(ModelCluster next, EtcdAction action)
-        => next.Unfinished is Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped || action.Parameters.ContainsKey("FinishUpgrade")
-            ? next with { Unfinished = Unfinished.None } : next;
+    {
+        bool isRepairOrRestore = next.Unfinished is Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped;
+        bool finishesUpgrade = action.Parameters.ContainsKey("FinishUpgrade");
+        return isRepairOrRestore || finishesUpgrade ? next with { Unfinished = Unfinished.None } : next;
+    }
 
     private static bool HasNewest(ModelCluster cluster) => cluster.Hosts.Any(h => h is { IsReachable: true, Data: Data.Own });
 }

@@ -17,7 +17,9 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 {
     private readonly EtcdHealthClient _client = new();
     private readonly TestCa _ca = shared.Ca;
-    private TestEtcdCluster _cluster = null!;
+    private TestEtcdCluster? _cluster;
+
+    private TestEtcdCluster Cluster => _cluster ?? throw new InvalidOperationException("InitializeAsync has not run.");
 
     public async ValueTask InitializeAsync() => _cluster = await shared.ClusterAsync();
 
@@ -28,7 +30,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
-        EtcdEndpointHealth[] rows = await _cluster.CheckAllAsync(credentials);
+        EtcdEndpointHealth[] rows = await Cluster.CheckAllAsync(credentials);
 
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
         Assert.All(rows, row => Assert.Equal("", row.Error));
@@ -37,8 +39,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.Single(rows.Select(row => (row.ClusterId, row.LeaderId, row.RaftTerm, row.Version)).Distinct());
         Assert.Equal(rows.Single(row => row.IsLeader == true).MemberId, rows[0].LeaderId);
         Assert.All(rows, row => Assert.NotEqual(default, row.Took));
-        await AssertAgreesWithEtcdctlAsync(_cluster, rows);
-        string[] status = (await _cluster.EtcdctlAsync("endpoint", "status")).Split('\n');
+        await AssertAgreesWithEtcdctlAsync(Cluster, rows);
+        string[] status = (await Cluster.EtcdctlAsync("endpoint", "status")).Split('\n');
         Assert.All(rows, row => Assert.Contains(
             status,
             line => line.StartsWith($"{row.Endpoint}, {row.MemberId}, {row.Version}, {EtcdHealthText.Size(row.DbSize!.Value)}, ", StringComparison.Ordinal)));
@@ -52,13 +54,13 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using EtcdClientCredentials foreign = _ca.Client(clientCa: other);
         foreach (int port in new[] { 2379, 2380 })
         {
-            var endpoint = new EtcdEndpoint(new Uri($"https://{_cluster.Addresses[0]}:{port}"));
+            var endpoint = new EtcdEndpoint(new Uri($"https://{Cluster.Addresses[0]}:{port}"));
             Assert.True(await EtcdConnection.IsAcceptedAsync(endpoint, own, TestContext.Current.CancellationToken));
             Assert.False(await EtcdConnection.IsAcceptedAsync(endpoint, foreign, TestContext.Current.CancellationToken));
         }
 
         // A port that does not respond is an error, not a refusal.
-        var nobody = new EtcdEndpoint(new Uri($"https://{_cluster.Addresses[0]}:1"));
+        var nobody = new EtcdEndpoint(new Uri($"https://{Cluster.Addresses[0]}:1"));
         await Assert.ThrowsAsync<EtcdConnectionException>(() => EtcdConnection.IsAcceptedAsync(nobody, own, TestContext.Current.CancellationToken));
     }
 
@@ -67,11 +69,11 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client();
 
-        IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(_cluster.Endpoints[1], credentials, HangGuard.Limit);
+        IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(Cluster.Endpoints[1], credentials, HangGuard.Limit);
 
         Assert.Equal(["infra0", "infra1", "infra2"], members.Select(member => member.Name).Order());
-        Assert.Equal(_cluster.Endpoints.Select(endpoint => endpoint.ToString()), members.OrderBy(member => member.Name).SelectMany(member => member.ClientUrls));
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[1], credentials, HangGuard.Limit);
+        Assert.Equal(Cluster.Endpoints.Select(endpoint => endpoint.ToString()), members.OrderBy(member => member.Name).SelectMany(member => member.ClientUrls));
+        EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[1], credentials, HangGuard.Limit);
         Assert.Equal("infra1", members.Single(member => member.Id == row.MemberId).Name);
     }
 
@@ -82,7 +84,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
         EtcdEndpointHealth[] rows = await cluster.CheckAllAsync(credentials);
         int leader = Array.FindIndex(rows, row => row.IsLeader == true);
-        (int hangs, int other) = ((leader + 1) % 3, (leader + 2) % 3);
+        int hangs = (leader + 1) % 3;
+        int other = (leader + 2) % 3;
         Process.Start("kill", ["-STOP", $"{cluster.ProcessId(hangs)}"]).WaitForExit();
 
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
@@ -110,7 +113,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         cluster.Kill(1);
 
         // The last member reports a leader until its election timer expires.
-        await cluster.WaitAsync(all => (rows = all)[0] is { Version: not null, LeaderId: null });
+        rows = await cluster.WaitAsync(all => all[0] is { Version: not null, LeaderId: null });
 
         Assert.All(rows, row => Assert.False(row.Healthy));
         Assert.Equal("context deadline exceeded (etcdserver: no leader)", rows[0].Error);
@@ -158,7 +161,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using var other = new TestCa();
         using EtcdClientCredentials credentials = other.Client(clientCa: _ca);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
+        EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         Wording.Approve(row.Error);
         Assert.False(row.Healthy);
@@ -170,10 +173,10 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using var other = new TestCa();
         using EtcdClientCredentials credentials = _ca.Client(clientCa: other);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
+        EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
         ApproveRefusal(row.Error);
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit));
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit));
         Wording.Mentions(error.Message, row.Error.Split(" (")[0].Split(':')[0]);
     }
 
@@ -182,7 +185,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client(notAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
+        EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         ApproveRefusal(row.Error);
     }
@@ -192,7 +195,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     {
         using EtcdClientCredentials credentials = _ca.Client(clientAuth: false);
 
-        EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
+        EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
         ApproveRefusal(row.Error);
     }
@@ -214,16 +217,16 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     public async Task A_tunneled_connection_is_verified_against_the_client_URL_and_closed_afterwards()
     {
         using EtcdClientCredentials credentials = _ca.Client();
-        await using var relay = TestListener.Relay(_cluster.Addresses[0], 2379);
+        await using var relay = TestListener.Relay(Cluster.Addresses[0], 2379);
 
-        EtcdEndpointHealth valid = await CheckAsync(_cluster.Endpoints[0].ToString());
+        EtcdEndpointHealth valid = await CheckAsync(Cluster.Endpoints[0].ToString());
         EtcdEndpointHealth byName = await CheckAsync("https://infra0.example.com:2379");
         EtcdEndpointHealth wrong = await CheckAsync("https://10.0.0.6:2379");
 
         Assert.True(valid.Healthy, valid.Error);
         Assert.True(byName.Healthy, byName.Error);
-        Assert.Equal(_cluster.Endpoints[0].ToString(), valid.Endpoint);
-        Wording.Approve(wrong.Error.Replace($"{_cluster.Addresses[0]}", "<address>", StringComparison.Ordinal));
+        Assert.Equal(Cluster.Endpoints[0].ToString(), valid.Endpoint);
+        Wording.Approve(wrong.Error.Replace($"{Cluster.Addresses[0]}", "<address>", StringComparison.Ordinal));
         Assert.Equal(3, relay.Accepted);
         await HangGuard.UntilAsync(() => relay.Open == 0);
 
@@ -260,9 +263,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
             KubernetesVersion = "v1.33.13",
             Members = [.. split.Addresses.Select((address, i) => new EtcdMember($"infra{i}", address))],
         };
-        EtcdEndpointHealth[] rows = [];
 
-        await split.WaitAsync(all => (rows = all).All(row => row.Healthy));
+        EtcdEndpointHealth[] rows = await split.WaitAsync(all => all.All(row => row.Healthy));
 
         IReadOnlyList<string> texts = BootstrapIds.Explain(
             topology, [.. rows.Select((row, i) => new RunningIds(topology.Members[i], row.ClusterId, row.MemberId))]);
@@ -278,7 +280,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         HttpClient.DefaultProxy = new WebProxy("http://127.0.0.1:9");
         try
         {
-            EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
+            EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
             Assert.True(row.Healthy, row.Error);
         }

@@ -61,12 +61,14 @@ internal sealed class GoHandshake : IDisposable
     private async Task<string> FirstLineAsync(params string[] words)
     {
         using var limit = new CancellationTokenSource(HangGuard.Limit);
-        for (; !limit.IsCancellationRequested; await Task.Delay(20))
+        while (!limit.IsCancellationRequested)
         {
             if (_lines.FirstOrDefault(line => words.Any(line.Contains)) is { } found)
             {
                 return found;
             }
+
+            await Task.Delay(20);
         }
 
         throw new TimeoutException(string.Join('\n', _lines.TakeLast(10)));

@@ -192,7 +192,11 @@ public sealed class HealthProbeTests : IDisposable
             EtcdEndpointHealth row = new() { Endpoint = endpoint.ToString(), Healthy = true, Took = TimeSpan.Zero, MemberId = MemberId };
             try
             {
-                await (endpoint.Dial?.Invoke(endpoint.Host, endpoint.ClientUrl.Port, cancellationToken) ?? Task.CompletedTask);
+                if (endpoint.Dial is not null)
+                {
+                    await endpoint.Dial(endpoint.Host, endpoint.ClientUrl.Port, cancellationToken);
+                }
+
                 return row;
             }
             catch (EtcdSshException e)
@@ -240,7 +244,12 @@ public sealed class HealthProbeTests : IDisposable
         public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
         {
             Connected.Add((host, port));
-            return IsLost ? throw new EtcdSshException(EtcdError.SshConnectionLost, "fake") : Task.FromResult(Stream.Null);
+            if (IsLost)
+            {
+                throw new EtcdSshException(EtcdError.SshConnectionLost, "fake");
+            }
+
+            return Task.FromResult(Stream.Null);
         }
 
         public ValueTask DisposeAsync()

@@ -105,22 +105,18 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
     private Task<ClusterView> ChangeAsync(MemberChange change, EtcdQuorumAction step, Action<MemberChange> outcome)
     {
-        FakeHealth health = null!;
-        health = new FakeHealth
+        var health = new FakeHealth { Members = _members };
+        health.Change = sent =>
         {
-            Members = _members,
-            Change = sent =>
+            _sent.Add(sent.ToString());
+            try
             {
-                _sent.Add(sent.ToString());
-                try
-                {
-                    outcome(sent);
-                }
-                finally
-                {
-                    health.Members = _members;
-                }
-            },
+                outcome(sent);
+            }
+            finally
+            {
+                health.Members = _members;
+            }
         };
         var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(300), StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(1) };
         var quorumGuard = new QuorumGuard(Topology, _hosts, health, settings, OperationLog.Silent, TimeProvider.System);
@@ -179,8 +175,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
     private async Task<IEnumerable<EtcdDataState>> CompareAsync(Func<EtcdMember, long, EtcdDataHash> hash, bool catchesUp = true)
     {
         // The second query is a linearizable read after the hashes. It makes a lagging member catch up.
-        FakeHealth health = null!;
-        health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision) };
+        var health = new FakeHealth();
+        health.Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision);
         ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }

@@ -70,7 +70,11 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
     {
         using var request = new MemoryStream();
         await context.Request.Body.CopyToAsync(request);
-        answer = answer is Func<byte[], object> make ? make(request.ToArray()[FrameHeader..]) : answer;
+        if (answer is Func<byte[], object> respond)
+        {
+            answer = respond(request.ToArray()[FrameHeader..]);
+        }
+
         context.Response.ContentType = "application/grpc";
         context.Response.DeclareTrailer("grpc-status");
         if (answer is IMessage or byte[])

@@ -95,7 +95,8 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     public async Task<EtcdEndpointHealth[]> CheckAllAsync(EtcdClientCredentials credentials, TimeSpan? timeout = null) =>
         await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
 
-    public async Task WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
+    /// <summary>Polls the health until the condition holds, and returns those rows.</summary>
+    public async Task<EtcdEndpointHealth[]> WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
     {
         using EtcdClientCredentials credentials = Ca.Client();
         using var limit = new CancellationTokenSource(HangGuard.Limit);
@@ -107,6 +108,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         }
         while (!desired(rows) && !limit.IsCancellationRequested);
         Assert.True(desired(rows), string.Join('\n', rows.Select(EtcdHealthText.Simple)) + "\n" + Log());
+        return rows;
     }
 
     public void Kill(int member)

@@ -213,7 +213,9 @@ public sealed class QuorumGuardTests
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { IsHealthy = (question, _) => question > 0 });
-        (int now, int most, int all) = (0, 0, 0);
+        int now = 0;
+        int most = 0;
+        int all = 0;
 
         await RollAsync(quorumGuard, cluster, member => DisruptAsync(quorumGuard, member, async () =>
         {
@@ -355,7 +357,8 @@ public sealed class QuorumGuardTests
         }
 
         var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, MaxUnresponsiveTime = TimeSpan.FromMilliseconds(50) };
-        (List<string> done, Dictionary<string, string> failed) = ([], []);
+        List<string> done = [];
+        Dictionary<string, string> failed = [];
         var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId, Detail = row => done.Add(((EtcdDefragmentation)row).Member.Name) };
         await new Defragmentation(cluster.Context(hosts, health).With(events), Guard(cluster, hosts, health), settings)
             .RunAsync(cluster.Topology.Members, Token);

@@ -56,7 +56,10 @@ public sealed class DnsMemberTests
         EtcdTopology imported = KubeadmConfigImport.Read(
             [.. topology.Members.Select(m => new KubeadmConfigText(m.Name, KubeadmConfigWriter.Write(topology, m)))], null).Topology;
 
-        Assert.Equal(topology.Members, imported.Members, (a, b) => a.ToString() == b.ToString() && a.Address == b.Address && a.DnsName == b.DnsName && b.ServerCertSans.Count == 0);
+        Assert.Equal(
+            topology.Members.Select(m => (m.ToString(), m.Address, m.DnsName)),
+            imported.Members.Select(m => (m.ToString(), m.Address, m.DnsName)));
+        Assert.All(imported.Members, m => Assert.Empty(m.ServerCertSans));
         Assert.All(topology.Members, m => Assert.Equal(
             EtcdManifest.Write(topology, m), EtcdManifest.Write(imported, imported.Members.First(i => i.Name == m.Name))));
         EtcdTopology read = TopologyFile.Read(TopologyFile.Write(topology), "etcd.yaml");

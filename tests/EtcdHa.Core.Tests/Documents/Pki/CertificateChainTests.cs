@@ -36,7 +36,13 @@ public sealed class CertificateChainTests : IDisposable
     public void Many_CAs_that_sign_each_other_do_not_cause_an_endless_search()
         => Assert.NotNull(Problem(Root(), [.. Enumerable.Range(1, 20).Select(days => Issue("issuing", "issuing", days))]));
 
-    public void Dispose() => _keys.Values.ToList().ForEach(key => key.Dispose());
+    public void Dispose()
+    {
+        foreach (ECDsa key in _keys.Values)
+        {
+            key.Dispose();
+        }
+    }
 
     private string Root(int? pathLength = null) => Issue("root", "root", pathLength: pathLength);
 

@@ -72,13 +72,13 @@ public class KubeadmCertificatesTests
                 CertificateProfile once = Canonical(sans);
                 CertificateProfile twice = Canonical([.. once.IPAddresses.Select(a => a.ToString()), .. once.DnsNames]);
                 CertificateProfile doubled = Canonical([.. sans, .. sans]);
-                return once.DnsNames.SequenceEqual(twice.DnsNames)
-                    && once.IPAddresses.SequenceEqual(twice.IPAddresses)
-                    && once.DnsNames.SequenceEqual(doubled.DnsNames)
-                    && once.IPAddresses.SequenceEqual(doubled.IPAddresses)
-                    && once.DnsNames.SequenceEqual(once.DnsNames.Distinct().Order(StringComparer.Ordinal))
-                    && once.IPAddresses.Distinct().Count() == once.IPAddresses.Count
-                    && once.IPAddresses.Take(3).SequenceEqual([IPAddress.Parse("10.0.0.6"), IPAddress.Loopback, IPAddress.IPv6Loopback]);
+                Assert.Equal(once.DnsNames, twice.DnsNames);
+                Assert.Equal(once.IPAddresses, twice.IPAddresses);
+                Assert.Equal(once.DnsNames, doubled.DnsNames);
+                Assert.Equal(once.IPAddresses, doubled.IPAddresses);
+                Assert.Equal(once.DnsNames.Distinct().Order(StringComparer.Ordinal), once.DnsNames);
+                Assert.Distinct(once.IPAddresses);
+                Assert.Equal([IPAddress.Parse("10.0.0.6"), IPAddress.Loopback, IPAddress.IPv6Loopback], once.IPAddresses.Take(3));
             }).QuickCheckThrowOnFailure();
     }
 

@@ -126,8 +126,12 @@ public sealed class GoldenManifestTests
                select new KubernetesVersion(1, release.Minor, patch);
     }
 
-    private static int[] Minors(string file) =>
-        [.. Name().Match(file).Groups is var g ? new[] { g["minor"], g["last"] }.Where(m => m.Success).Select(m => int.Parse(m.Value, CultureInfo.InvariantCulture)) : []];
+    private static int[] Minors(string file)
+    {
+        Match match = Name().Match(file);
+        Group[] minors = [match.Groups["minor"], match.Groups["last"]];
+        return [.. minors.Where(minor => minor.Success).Select(minor => int.Parse(minor.Value, CultureInfo.InvariantCulture))];
+    }
 
     private static Regex Name() => new(@"k8s1\.(?<minor>[0-9]+)(\.(?<patch>[0-9]+))?(-1\.(?<last>[0-9]+))?-", RegexOptions.ExplicitCapture);
 

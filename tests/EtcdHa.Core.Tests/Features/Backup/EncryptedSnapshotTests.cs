@@ -85,7 +85,11 @@ public sealed class EncryptedSnapshotTests : IDisposable
     private static SecureString Secret(string text)
     {
         var secret = new SecureString();
-        text.ToList().ForEach(secret.AppendChar);
+        foreach (char c in text)
+        {
+            secret.AppendChar(c);
+        }
+
         return secret;
     }
 

@@ -155,7 +155,8 @@ public sealed class CertificateInspectorTests : IDisposable
     {
         (string certificate, string key) = _ca.Issue("infra0");
         string folder = Directory.CreateTempSubdirectory("etcdha-test-").FullName;
-        (string pem, string port) = (Path.Join(folder, "server.pem"), $"{Random.Shared.Next(20000, 30000)}");
+        string pem = Path.Join(folder, "server.pem");
+        string port = $"{Random.Shared.Next(20000, 30000)}";
         File.WriteAllText(pem, certificate + "\n" + key);
         using Process server = Process.Start(new ProcessStartInfo(
             "openssl", ["s_server", "-accept", "127.0.0.1:" + port, "-cert", pem, "-key", pem, "-Verify", "1", "-verify_return_error", version])

@@ -86,7 +86,12 @@ public sealed class ApiServerRolloutTests
             }
 
             IsReady = ComesBack;
-            return ComesBack ? Task.CompletedTask : throw new EtcdHostException(EtcdError.ApiServerRestartTimeout, HostName, 0, "");
+            if (!ComesBack)
+            {
+                throw new EtcdHostException(EtcdError.ApiServerRestartTimeout, HostName, 0, "");
+            }
+
+            return Task.CompletedTask;
         }
     }
 }

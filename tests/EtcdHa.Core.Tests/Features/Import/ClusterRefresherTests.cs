@@ -51,9 +51,17 @@ public sealed class ClusterRefresherTests
     {
         TestCluster cluster = await TestCluster.CreateAsync(2);
         cluster.Topology = cluster.Topology with { ServerCertSans = ["etcd.example.org"], BackupSchedule = new() { KeepLast = 48 } };
-        cluster.Topology.Members.ToList().ForEach(member => cluster[member.Name].EmulateBackupTimer());
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster[member.Name].EmulateBackupTimer();
+        }
+
         EtcdTopology built = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
-        built.Members.ToList().ForEach(member => cluster[member.Name].WriteWal(built, member));
+        foreach (EtcdMember member in built.Members)
+        {
+            cluster[member.Name].WriteWal(built, member);
+        }
+
         cluster.Topology = built with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(built)), IsTokenGenerated = false };
         return cluster;
     }

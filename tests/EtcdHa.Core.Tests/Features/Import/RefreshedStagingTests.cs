@@ -21,7 +21,8 @@ public sealed class RefreshedStagingTests : IDisposable
     public async Task A_renewed_certificate_replaces_the_staged_one_and_only_the_keys_of_its_member_are_deleted()
     {
         StagingFolder own = await StageAsync("own");
-        (EtcdMember renewed, EtcdMember unchanged) = (Topology.Members[0], Topology.Members[1]);
+        EtcdMember renewed = Topology.Members[0];
+        EtcdMember unchanged = Topology.Members[1];
         string oldKey = File.ReadAllText(own.KeyPath(renewed, KubeadmCertificates.ServerName));
         string oldCertificate = File.ReadAllText(own.CertificatePath(renewed, KubeadmCertificates.ServerName));
         await own.Certificates(Topology, renewed, Make.Now).EnsureAsync(CertificateReplacement.All, Token);

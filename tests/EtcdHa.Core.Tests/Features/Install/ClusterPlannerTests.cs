@@ -68,7 +68,8 @@ public sealed class ClusterPlannerTests
         EtcdPlan plan = await cluster.PlanAsync();
 
         Assert.Equal(2, plan.Steps.Count);
-        (EtcdPlanStep key, EtcdPlanStep pod) = (plan.Steps[0], plan.Steps[1]);
+        EtcdPlanStep key = plan.Steps[0];
+        EtcdPlanStep pod = plan.Steps[1];
         Assert.Equal(("mode 0644, desired 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
         Assert.Equal(key.Before.Sha256, key.After.Sha256);
         Assert.Equal(Sha256(manifest), pod.After.Sha256);

@@ -260,7 +260,11 @@ public sealed class InstallProcedureClusterTests
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
-        cluster.Topology.Members.ToList().ForEach(m => cluster.StartEtcd(m.Name));
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster.StartEtcd(member.Name);
+        }
+
         if (hasKubelets)
         {
             cluster.StartKubelets(_placed);

@@ -80,7 +80,8 @@ public sealed class EtcdMaintenanceTests
         {
             await health.CallAsync(topology, topology.Members[0], Put("/registry/pods/a", 10), Token);
             EtcdOperationError? still = null;
-            for ((int round, int count) = (0, 0); still is null; round++)
+            int count = 0;
+            for (int round = 0; still is null; round++)
             {
                 Assert.True(round < 9, "It is never full.");
                 await Assert.ThrowsAsync<EtcdClusterException>(async () =>

@@ -60,7 +60,8 @@ public sealed class ClusterRestoreTests
             long revision = snapshot ?? seen;
             long first = revision + RestoreRevisions.After(revision, now).BumpFor(revision);
             Assert.True(first > seen, $"{first} after {seen}");
-            (now, seen) = (now.AddSeconds(60), first + (60 * 50_000));
+            now = now.AddSeconds(60);
+            seen = first + (60 * 50_000);
         }
 
         Assert.Equal(seen + 1_000_000_000, 400 + RestoreRevisions.After(seen, DateTimeOffset.UnixEpoch).BumpFor(400));

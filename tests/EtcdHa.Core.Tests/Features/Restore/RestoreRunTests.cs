@@ -223,7 +223,11 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await folder.Ca.EnsureAsync(Cluster.Topology, DateTimeOffset.UtcNow, Token);
         await folder.Certificates(Cluster.Topology, Cluster.Member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.All, Token);
         Cluster.Host.WriteWal(Cluster.Topology, Cluster.Member);
-        Array.ForEach(unreachable.Split(' '), member => Cluster[member].Install("sudo", "exit 1"));
+        foreach (string member in unreachable.Split(' '))
+        {
+            Cluster[member].Install("sudo", "exit 1");
+        }
+
         await using EtcdClusterClient health = Health(Cluster.Hosts);
 
         ClusterContext context = Cluster.Context(health: health);
@@ -307,7 +311,10 @@ public sealed class RestoreRunTests : IAsyncDisposable
         // The survivor's database is beyond revision 2, as after another restore in the meantime.
         string path = RestoreRecord.Folder(Cluster.Topology) + "/mark";
         string[] mark = Hosts[0].Read(path).Split('|');
-        Array.ForEach(Hosts, host => host.Write(path, $"{mark[0]}|{mark[1]}|1|2\n"));
+        foreach (TestHost host in Hosts)
+        {
+            host.Write(path, $"{mark[0]}|{mark[1]}|1|2\n");
+        }
 
         Assert.NotEqual(mark[0], (await RestoreAsync(source)).Topology.InitialClusterToken);
     }
@@ -331,8 +338,15 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _sockets.ForEach(socket => socket.Dispose());
-        await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+        foreach (Socket socket in _sockets)
+        {
+            socket.Dispose();
+        }
+
+        if (_cluster is not null)
+        {
+            await _cluster.DisposeAsync();
+        }
     }
 
     private static bool HasManifest(TestHost host) => File.Exists(host[MemberSteps.ManifestPath]);
@@ -421,8 +435,12 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         if (ended.Phase.Id == "update-topology")
         {
-            EtcdTopology restored = _etcd.Running = TopologyStore.ReadStaged(Cluster.StagingPath);
-            restored.Members.ToList().ForEach(member => Cluster[member.Name].WriteWal(restored, member));
+            EtcdTopology restored = TopologyStore.ReadStaged(Cluster.StagingPath);
+            _etcd.Running = restored;
+            foreach (EtcdMember member in restored.Members)
+            {
+                Cluster[member.Name].WriteWal(restored, member);
+            }
         }
     }
 

@@ -52,7 +52,11 @@ public sealed class UninstallProcedureTests
             cluster[member.Name].Write(MemberSteps.ManifestPath, "manifest");
         }
 
-        running.ToList().ForEach(member => cluster.StartEtcd(member));
+        foreach (string member in running)
+        {
+            cluster.StartEtcd(member);
+        }
+
         return cluster;
     }
 }

@@ -28,13 +28,17 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     private readonly List<ScriptedEtcd> _etcds = [];
     private readonly ConcurrentQueue<(DowngradeRequest.Types.DowngradeAction, string)> _sent = [];
     private readonly int[] _looks = new int[3];
-    private EtcdClusterClient _health = null!;
-    private EtcdTopology _topology = null!;
+    private EtcdClusterClient? _health;
+    private EtcdTopology? _topology;
     private bool _isEnabled;
     private bool _isAnswerLost;
     private int _ignored;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private EtcdClusterClient Health => _health ?? throw new InvalidOperationException("InitializeAsync has not run.");
+
+    private EtcdTopology Topology => _topology ?? throw new InvalidOperationException("InitializeAsync has not run.");
 
     public async ValueTask InitializeAsync()
     {
@@ -58,15 +62,15 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         var staging = new StagingFolder(_folder["staging"]);
         (string certificate, string key) = _ca.Issue("kube-etcd-healthcheck-client");
         Write(staging.CaCertificatePath, _ca.Pem);
-        Write(staging.CertificatePath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
-        Write(staging.KeyPath(_topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
+        Write(staging.CertificatePath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
+        Write(staging.KeyPath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
         _health = new EtcdClusterClient(new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _health.DisposeAsync();
+        await Health.DisposeAsync();
         foreach (ScriptedEtcd etcd in _etcds)
         {
             await etcd.DisposeAsync();
@@ -83,7 +87,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     {
         _isAnswerLost = isAnswerLost;
         await SetAsync(Target);
-        Assert.All(await _health.CheckAsync(_topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
+        Assert.All(await Health.CheckAsync(Topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
 
         await SetAsync(Target);
         Assert.Equal([(Enable, "3.5")], _sent);
@@ -96,7 +100,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         await SetAsync(null);
         await SetAsync(null);
 
-        Assert.All(await _health.CheckAsync(_topology, Token), row => Assert.Null(row.DowngradeTarget));
+        Assert.All(await Health.CheckAsync(Topology, Token), row => Assert.Null(row.DowngradeTarget));
         Assert.Equal([(Enable, "3.5"), (Cancel, "")], _sent);
     }
 
@@ -112,7 +116,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     }
 
     private Task SetAsync(Version? target, TimeProvider? clock = null)
-        => ClusterDowngrade.SetAsync(_health, _topology, target, clock ?? TimeProvider.System, Token);
+        => ClusterDowngrade.SetAsync(Health, Topology, target, clock ?? TimeProvider.System, Token);
 
     private static void Write(string path, string text)
     {

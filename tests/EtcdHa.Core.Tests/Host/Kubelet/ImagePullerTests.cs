@@ -15,7 +15,13 @@ public sealed class ImagePullerTests : IDisposable
     private readonly List<Socket> _sockets = [];
     private readonly List<string> _warnings = [];
 
-    public void Dispose() => _sockets.ForEach(s => s.Dispose());
+    public void Dispose()
+    {
+        foreach (Socket socket in _sockets)
+        {
+            socket.Dispose();
+        }
+    }
 
     public static TheoryData<string, string, string, string> Tools => new()
     {
@@ -156,7 +162,11 @@ public sealed class ImagePullerTests : IDisposable
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
-        Array.ForEach(folders.Split(' '), folder => host.Write(folder + "/hosts.toml", ""));
+        foreach (string folder in folders.Split(' '))
+        {
+            host.Write(folder + "/hosts.toml", "");
+        }
+
         Install(host, "ctr");
 
         await PullAsync(host, topology: Samples.Page() with { ImageRepository = repository });

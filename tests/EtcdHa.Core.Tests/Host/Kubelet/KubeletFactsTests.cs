@@ -10,7 +10,13 @@ public sealed class KubeletFactsTests : IDisposable
 {
     private readonly List<Socket> _sockets = [];
 
-    public void Dispose() => _sockets.ForEach(s => s.Dispose());
+    public void Dispose()
+    {
+        foreach (Socket socket in _sockets)
+        {
+            socket.Dispose();
+        }
+    }
 
     public static TheoryData<string> Shells => ["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/busybox"];
 

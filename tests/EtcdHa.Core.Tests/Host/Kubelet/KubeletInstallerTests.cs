@@ -390,7 +390,12 @@ public sealed class KubeletInstallerTests
 
     // The fake kubelet starts before its files are written. Backdate the files, because a restarted kubelet is newer than they are.
     private static void MakeOlder(TestHost host, params string[] files)
-        => Array.ForEach(files, file => File.SetLastWriteTimeUtc(host[file], DateTime.UtcNow.AddMinutes(-10)));
+    {
+        foreach (string file in files)
+        {
+            File.SetLastWriteTimeUtc(host[file], DateTime.UtcNow.AddMinutes(-10));
+        }
+    }
 
     private static string Becomes(string active, string sub, int pid)
         => $"sed -i -e s/^ActiveState=.*/ActiveState={active}/ -e s/^SubState=.*/SubState={sub}/ -e s/^MainPID=.*/MainPID={pid}/ $unit";

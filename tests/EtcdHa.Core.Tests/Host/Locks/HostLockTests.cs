@@ -78,7 +78,8 @@ public sealed class HostLockTests
             await first.AcquireLockAsync(TestContext.Current.CancellationToken);
         }
 
-        Assert.Equal((First, EtcdRunState.Completed), Assert.Single(await RunsAsync(host)) is var run ? (run.RunId, run.State) : default);
+        EtcdRunJournal run = Assert.Single(await RunsAsync(host));
+        Assert.Equal((First, EtcdRunState.Completed), (run.RunId, run.State));
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/a", "1");
         Assert.Empty(_warnings);
@@ -256,8 +257,10 @@ public sealed class HostLockTests
     [Fact]
     public async Task The_release_waits_for_a_heartbeat_that_has_started_and_does_not_cancel_it()
     {
-        (TaskCompletionSource started, TaskCompletionSource answered) = (new(), new());
-        (int scripts, bool wasCancelled) = (0, false);
+        TaskCompletionSource started = new();
+        TaskCompletionSource answered = new();
+        int scripts = 0;
+        bool wasCancelled = false;
         FakeSshTransport transport = new(async (command, token) =>
         {
             if (Interlocked.Increment(ref scripts) == 2)

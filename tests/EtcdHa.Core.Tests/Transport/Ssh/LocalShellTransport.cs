@@ -71,7 +71,12 @@ internal sealed class LocalShellTransport : ISshTransport
     {
         int length = Math.Min(BreakInputAt ?? int.MaxValue, standardInput.Length);
         SshExecResult result = await ExecuteAsync(command, standardInput[..length], closeInput: true, cancellationToken);
-        return BreakInputAt < standardInput.Length ? throw new EtcdSshException(EtcdError.SshConnectionLost, "local") : result;
+        if (BreakInputAt < standardInput.Length)
+        {
+            throw new EtcdSshException(EtcdError.SshConnectionLost, "local");
+        }
+
+        return result;
     }
 
     /// <summary>Runs a command. Leaving its input open simulates a host that has not noticed the dropped connection.</summary>

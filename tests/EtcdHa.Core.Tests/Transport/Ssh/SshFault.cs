@@ -59,7 +59,12 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
 
         public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
         {
-            SshFault? fault = _isBroken ? throw Lost() : owner.OnCommand(Interlocked.Increment(ref owner._commands));
+            if (_isBroken)
+            {
+                throw Lost();
+            }
+
+            SshFault? fault = owner.OnCommand(Interlocked.Increment(ref owner._commands));
             if (fault is null)
             {
                 return await host.ExecuteAsync(command, standardInput, cancellationToken);
@@ -72,7 +77,10 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
                 if (host is LocalShellTransport local)
                 {
                     Task running = local.ExecuteAsync(command, standardInput[..cut], !fault.IsUnnoticed, CancellationToken.None);
-                    await (fault.IsUnnoticed ? Task.CompletedTask : running);
+                    if (!fault.IsUnnoticed)
+                    {
+                        await running;
+                    }
                 }
 
                 throw Lost();

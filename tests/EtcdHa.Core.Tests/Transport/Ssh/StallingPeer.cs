@@ -22,7 +22,10 @@ internal sealed class StallingPeer : IDisposable
     public void Dispose()
     {
         _listener.Dispose();
-        _clients.ForEach(client => client.Dispose());
+        foreach (TcpClient client in _clients)
+        {
+            client.Dispose();
+        }
     }
 
     private async Task AcceptAsync(string banner, bool close)

@@ -132,11 +132,22 @@ public sealed partial class TestSshd : IAsyncDisposable
             "/usr/bin/ssh",
             [.. options, "-F", "none", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "UserKnownHostsFile=" + knownHosts, "-o", "GlobalKnownHostsFile=none",
                 "-o", "IdentitiesOnly=yes", "-i", PathOf("user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "127.0.0.1", "echo trusted"]);
-        return said.Contains("HOST IDENTIFICATION HAS CHANGED", StringComparison.Ordinal) ? "Changed"
-            : said.Contains("REVOKED HOST KEY", StringComparison.Ordinal) || said.Contains(" revoked by file ", StringComparison.Ordinal) ? "Revoked"
-            : said.Contains("host key is known for", StringComparison.Ordinal) ? "Unknown"
-            : said.StartsWith("trusted", StringComparison.Ordinal) ? "Trusted"
-            : said;
+        if (said.Contains("HOST IDENTIFICATION HAS CHANGED", StringComparison.Ordinal))
+        {
+            return "Changed";
+        }
+
+        if (said.Contains("REVOKED HOST KEY", StringComparison.Ordinal) || said.Contains(" revoked by file ", StringComparison.Ordinal))
+        {
+            return "Revoked";
+        }
+
+        if (said.Contains("host key is known for", StringComparison.Ordinal))
+        {
+            return "Unknown";
+        }
+
+        return said.StartsWith("trusted", StringComparison.Ordinal) ? "Trusted" : said;
     }
 
     /// <summary>Kills sshd, its sessions and their commands, without an SSH disconnect message.</summary>
@@ -298,5 +309,11 @@ public sealed class SshdFixture : IAsyncLifetime
         }
     }
 
-    public ValueTask DisposeAsync() => _sshd?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        if (_sshd is not null)
+        {
+            await _sshd.DisposeAsync();
+        }
+    }
 }

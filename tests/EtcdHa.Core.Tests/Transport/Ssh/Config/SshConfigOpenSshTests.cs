@@ -95,12 +95,23 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [Fact]
     public void Many_configurations_are_read_as_ssh_reads_them() => A_generated_configuration_is_resolved_or_refused_as_OpenSSH_does();
 
-    private static IReadOnlyList<EtcdSshTarget> Hops(SshConfig config) =>
-        config.First("ProxyJump") is { } value ? SshConfigJump.Parse(value.Text) ?? throw new InvalidOperationException(value.Text) : [];
+    private static IReadOnlyList<EtcdSshTarget> Hops(SshConfig config)
+    {
+        if (config.First("ProxyJump") is not { } value)
+        {
+            return [];
+        }
 
-    private static string Shown(EtcdSshTarget hop) =>
-        (hop.UserName is null ? "" : hop.UserName + "@") + (hop.HostName.Contains(':', StringComparison.Ordinal) ? $"[{hop.HostName}]" : hop.HostName)
-        + (hop.Port is null ? "" : string.Create(System.Globalization.CultureInfo.InvariantCulture, $":{hop.Port}"));
+        return SshConfigJump.Parse(value.Text) ?? throw new InvalidOperationException(value.Text);
+    }
+
+    private static string Shown(EtcdSshTarget hop)
+    {
+        string user = hop.UserName is null ? "" : hop.UserName + "@";
+        string host = hop.HostName.Contains(':', StringComparison.Ordinal) ? $"[{hop.HostName}]" : hop.HostName;
+        string port = hop.Port is null ? "" : string.Create(System.Globalization.CultureInfo.InvariantCulture, $":{hop.Port}");
+        return user + host + port;
+    }
 
     private static void AssertSame(string path, SshConfigQuery query, string home)
     {

@@ -54,7 +54,11 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         Prop.ForAll(changes.ToArbitrary(), edits =>
         {
             byte[] changed = [.. blob];
-            Array.ForEach(edits, edit => changed[edit.At] = edit.Value);
+            foreach ((int at, byte value) in edits)
+            {
+                changed[at] = value;
+            }
+
             SshCertificate? read = SshCertificate.FromBlob(changed);
             return read is null || read.Principals.Count <= 256;
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(3000).WithReplay(20260817UL, 4713UL));

@@ -78,7 +78,12 @@ public sealed class UnknownHostKeysTests : IDisposable
         {
             await Task.Yield();
             var verifier = new HostKeyVerifier(target, KnownHostsStore.Load(target), TimeProvider.System);
-            return verifier.Accept(KeyOf(target.HostName).ToArray()) ? null! : throw verifier.Refusal!;
+            if (!verifier.Accept(KeyOf(target.HostName).ToArray()))
+            {
+                throw verifier.Refusal!;
+            }
+
+            return null!;
         }
     }
 }

@@ -81,9 +81,15 @@ public sealed class LoopbackProxyTests
     {
         byte[] buffer = new byte[length];
         int read = 0;
-        for (int some; read < length && (some = await socket.ReceiveAsync(buffer.AsMemory(read), Token)) > 0;)
+        while (read < length)
         {
-            read += some;
+            int received = await socket.ReceiveAsync(buffer.AsMemory(read), Token);
+            if (received == 0)
+            {
+                break;
+            }
+
+            read += received;
         }
 
         return Encoding.ASCII.GetString(buffer, 0, read);

@@ -79,7 +79,10 @@ internal sealed class FakeAgent : IDisposable
         _listener.Dispose();
         lock (_open)
         {
-            _open.ForEach(socket => socket.Dispose());
+            foreach (Socket socket in _open)
+            {
+                socket.Dispose();
+            }
         }
 
         _folder.Delete(recursive: true);

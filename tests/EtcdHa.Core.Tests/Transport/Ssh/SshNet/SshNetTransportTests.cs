@@ -99,7 +99,10 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.Guarded());
 
         Assert.Equal("ok\n", Text((await transport.ExecuteAsync("echo ok", ReadOnlyMemory<byte>.Empty, Token)).Output));
-        Array.ForEach(Processes(seconds), process => process.Kill());
+        foreach (Process process in Processes(seconds))
+        {
+            process.Kill();
+        }
     }
 
     [Theory]
