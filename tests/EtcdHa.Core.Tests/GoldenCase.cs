@@ -46,7 +46,7 @@ internal sealed partial record GoldenCase(string Name)
     /// <summary>The configuration, with missing values taken from the machine where kubeadm ran or from kubeadm's version.</summary>
     public KubeadmEtcdConfig Config()
     {
-        KubeadmEtcdConfig config = Said();
+        KubeadmEtcdConfig config = ExplicitConfig();
         return config with
         {
             NodeName = config.NodeName ?? Written("- --name=(.*)"),
@@ -56,7 +56,7 @@ internal sealed partial record GoldenCase(string Name)
     }
 
     /// <summary>The configuration without any defaults.</summary>
-    public KubeadmEtcdConfig Said()
+    public KubeadmEtcdConfig ExplicitConfig()
     {
         // kubeadm drops unknown fields with a warning; the reader refuses them, which its own tests show.
         string text = ConfigText;
@@ -88,7 +88,7 @@ internal sealed partial record GoldenCase(string Name)
             return machine;
         }
 
-        KubeadmEtcdConfig config = Said();
+        KubeadmEtcdConfig config = ExplicitConfig();
         return machine with
         {
             Members =
@@ -113,8 +113,8 @@ internal sealed partial record GoldenCase(string Name)
     {
         EtcdTopology topology = CertificateTopology();
         EtcdMember member = topology.Members[0];
-        bool hasPageSan = member.ServerCertSans.Contains(member.Address, StringComparer.Ordinal);
-        return KubeadmCertificates.LeavesOf(topology, member).Select(p => hasPageSan || p.IPAddresses.Count == 0 || KubeadmCertificateRules.Of(topology).SansAreCanonical
+        bool hasGuideSan = member.ServerCertSans.Contains(member.Address, StringComparer.Ordinal);
+        return KubeadmCertificates.LeavesOf(topology, member).Select(p => hasGuideSan || p.IPAddresses.Count == 0 || KubeadmCertificateRules.Of(topology).SansAreCanonical
             ? p
             : p with { IPAddresses = [.. p.IPAddresses.Take(3), .. p.IPAddresses.Skip(4)] });
     }

@@ -21,7 +21,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     private static readonly string[] Columns = ["config", "manifest", .. CertificateNames.Select(n => n.Split('/')[^1]), "images"];
 
     /// <summary>The extra arguments of a configuration in the kubeadm guide.</summary>
-    private static readonly string[] PageArguments =
+    private static readonly string[] GuideArguments =
     [
         "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state", "listen-client-urls", "listen-peer-urls", "name",
     ];
@@ -80,14 +80,14 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     // Only a configuration in the form of the kubeadm guide can be compared: two documents, the guide's arguments, and no other settings.
     private static string Config(GoldenCase golden)
     {
-        KubeadmEtcdConfig said = golden.Said();
-        if (said is not { NodeName: not null, AdvertiseAddress: { } address, KubernetesVersion: not null })
+        KubeadmEtcdConfig config = golden.ExplicitConfig();
+        if (config is not { NodeName: not null, AdvertiseAddress: { } address, KubernetesVersion: not null })
         {
             return Nothing;
         }
 
-        bool hasGuideArguments = said.ExtraArgs.Select(a => a.Name).Order(StringComparer.Ordinal).SequenceEqual(PageArguments);
-        bool hasGuideSans = said.ServerCertSans.SequenceEqual([address]) && said.PeerCertSans.SequenceEqual([address]);
+        bool hasGuideArguments = config.ExtraArgs.Select(a => a.Name).Order(StringComparer.Ordinal).SequenceEqual(GuideArguments);
+        bool hasGuideSans = config.ServerCertSans.SequenceEqual([address]) && config.PeerCertSans.SequenceEqual([address]);
         if (!hasGuideArguments || !hasGuideSans)
         {
             return Nothing;
@@ -96,7 +96,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
         return Cell(() =>
         {
             EtcdTopology topology = KubeadmConfigImport.Read([new(golden.Name, golden.ConfigText)], null).Topology;
-            return KubeadmConfigWriter.Write(topology, topology.Members.Single(m => m.Name == said.NodeName)) == golden.ConfigText;
+            return KubeadmConfigWriter.Write(topology, topology.Members.Single(m => m.Name == config.NodeName)) == golden.ConfigText;
         });
     }
 

@@ -20,18 +20,18 @@ internal sealed record RealKubeadmCase(string Name, EtcdTopology Topology, bool 
     public static IEnumerable<RealKubeadmCase> Of(string version)
     {
         var kubeadm = KubernetesVersion.Parse(version);
-        yield return new("infra0", Samples.Page("v" + version), HasCertificates: true);
+        yield return new("infra0", Samples.Guide("v" + version), HasCertificates: true);
         yield return new("options", WithOptions(kubeadm), HasCertificates: true);
-        yield return new("k8s-prev-minor", Samples.Page($"v1.{kubeadm.Minor - 1}.0"), HasCertificates: false);
+        yield return new("k8s-prev-minor", Samples.Guide($"v1.{kubeadm.Minor - 1}.0"), HasCertificates: false);
     }
 
     /// <summary>What New-EtcdExternalConfig writes; null for the versions that it refuses.</summary>
     public static string? ExternalConfig(string version) => !KubernetesVersion.Parse(version).IsSince(22) ? null : ExternalConfigWriter.Write(
-        Samples.Page(), version, null, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile).Content;
+        Samples.Guide(), version, null, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile).Content;
 
     private static EtcdTopology WithOptions(KubernetesVersion kubeadm)
     {
-        EtcdTopology topology = Samples.PageOnIPv6(kubeadm.ToString()) with
+        EtcdTopology topology = Samples.GuideOnIPv6(kubeadm.ToString()) with
         {
             ImageRepository = "registry.example/mirror",
             DataDirectory = "/srv/etcd",

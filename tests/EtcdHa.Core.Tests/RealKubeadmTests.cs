@@ -71,10 +71,10 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
     // Certificates are compared without their random parts.
     private static bool IsCurrent(string folder, string file, Dictionary<string, string> files, string version)
     {
-        const string Authority = $"pki/{KubeadmCertificates.CaName}.crt";
-        bool beginsWithAuthority = KubeadmCertificateRules.Of(KubernetesVersion.Parse(version)).LeafBackdating is null;
-        string Comparable(Func<string, string> read) => file == Authority ? DerOutline.OfAuthority(read(file))
-            : file.EndsWith(".crt", StringComparison.Ordinal) ? DerOutline.OfLeaf(read(file), read(Authority), beginsWithAuthority)
+        const string CaFile = $"pki/{KubeadmCertificates.CaName}.crt";
+        bool beginsWithCa = KubeadmCertificateRules.Of(KubernetesVersion.Parse(version)).LeafBackdating is null;
+        string Comparable(Func<string, string> read) => file == CaFile ? DerOutline.OfCa(read(file))
+            : file.EndsWith(".crt", StringComparison.Ordinal) ? DerOutline.OfLeaf(read(file), read(CaFile), beginsWithCa)
             : read(file);
 
         try

@@ -15,7 +15,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public Func<EtcdMember, bool> Answers { get; init; } = _ => true;
 
     /// <summary>Changes the health row that a responding endpoint returns.</summary>
-    public Func<EtcdEndpointHealth, EtcdEndpointHealth> Says { get; init; } = row => row;
+    public Func<EtcdEndpointHealth, EtcdEndpointHealth> EditRow { get; init; } = row => row;
 
     /// <summary>Maps the target of a leadership transfer to the new leader; null makes the transfer time out.</summary>
     public Func<string, string?> Moves { get; init; } = to => to;
@@ -31,7 +31,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
     /// <summary>A leadership transfer changes this name.</summary>
     public string Leader { get; set; } = "infra0";
 
-    public int Questions { get; private set; }
+    public int QueryCount { get; private set; }
 
     /// <summary>etcd's member list; null for the members of the topology.</summary>
     public IReadOnlyList<EtcdClusterMember>? Members { get; set; }
@@ -50,13 +50,13 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public long DbSize { get; init; } = 1000;
 
     /// <summary>Handles a maintenance call. Takes the member and the name of the call.</summary>
-    public Func<EtcdMember, string, Task> Care { get; init; } = (_, what) => throw new NotSupportedException(what);
+    public Func<EtcdMember, string, Task> Maintenance { get; init; } = (_, what) => throw new NotSupportedException(what);
 
     public Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        int question = Questions++;
-        return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>([.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(question, m)))
-            .Select(row => Answers(row.Member!) ? Says(row) : Silent(row))]);
+        int query = QueryCount++;
+        return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>([.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(query, m)))
+            .Select(row => Answers(row.Member!) ? EditRow(row) : Silent(row))]);
     }
 
     public Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken)
@@ -92,7 +92,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
 
     public Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
         => typeof(T) == typeof(UidKey) ? Task.FromResult((T)(object)Key)
-            : Care(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
+            : Maintenance(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
 
     private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
         => new() { Endpoint = row.Endpoint, Topology = row.Topology, Member = row.Member, Healthy = false, Took = default, Error = "timed out" };
@@ -125,5 +125,5 @@ internal sealed class HealthQueryClock(FakeHealth health) : TimeProvider
 {
     public override long TimestampFrequency => 1;
 
-    public override long GetTimestamp() => health.Questions;
+    public override long GetTimestamp() => health.QueryCount;
 }

@@ -31,7 +31,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private readonly string? _peerHost;
     private readonly string[] _arguments;
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private Task _kubelets = Task.CompletedTask;
 
     private RunningCluster(int size, string? peerHost, string[] arguments)
@@ -125,7 +125,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Observes the certificates of the first member.</summary>
-    public async Task<MemberRenewal> LookAsync()
+    public async Task<MemberRenewal> ObserveRenewalAsync()
     {
         await using ClusterHosts hosts = Connections();
         using CertificateRenewal renewal = Renewal(hosts);
@@ -142,7 +142,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Runs maintenance code with the connections, the client and the quorum guard that a cmdlet would have.</summary>
-    public async Task CareAsync(Func<ClusterHosts, EtcdClusterClient, QuorumGuard, RunEvents, Task> care)
+    public async Task RunMaintenanceAsync(Func<ClusterHosts, EtcdClusterClient, QuorumGuard, RunEvents, Task> maintenance)
     {
         Failures.Clear();
         await using ClusterHosts hosts = Connections();
@@ -150,7 +150,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         hosts.Begin(TestHost.RunOf(RunIdentity.OfThisProcess("Optimize-EtcdDatabase", DateTimeOffset.UtcNow).RunId));
         var settings = new OperationSettings { StabilityPeriod = TimeSpan.FromSeconds(1), HealthTimeout = TimeSpan.FromSeconds(20) };
         var quorumGuard = new QuorumGuard(Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
-        await care(hosts, health, quorumGuard, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
+        await maintenance(hosts, health, quorumGuard, new RunEvents { HostFailed = (member, error) => Failures[member.Name] = error });
     }
 
     /// <summary>Stops a member, replaces a value in its database as a bad disk would, and starts the member again.</summary>
@@ -175,7 +175,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Restarts the members with a CA that expired yesterday, so that they accept no client.</summary>
-    public async Task EndAuthorityAsync()
+    public async Task ExpireCaAsync()
     {
         DateTimeOffset then = DateTimeOffset.UtcNow.AddDays(-1);
         Directory.Delete(StagingPath, recursive: true);
@@ -212,9 +212,9 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>Signs a member's CSRs as an external CA would, and imports the certificates.</summary>
-    public void Sign(EtcdMember member, string authorityKey)
+    public void Sign(EtcdMember member, string caKey)
     {
-        File.WriteAllText(_files["ca.key"], authorityKey);
+        File.WriteAllText(_files["ca.key"], caKey);
         foreach (string name in KubeadmCertificates.LeafNames)
         {
             string signed = _files["signed.crt"];
@@ -238,18 +238,18 @@ internal sealed class RunningCluster : IAsyncDisposable
         new Connector(this),
         member => new ResolvedSshTarget(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30)));
 
-    /// <param name="authorityKey">The CA key, if the staging folder does not have it.</param>
-    public async Task RequireHealthyAsync(string? authorityKey = null)
+    /// <param name="caKey">The CA key, if the staging folder does not have it.</param>
+    public async Task RequireHealthyAsync(string? caKey = null)
     {
-        IReadOnlyList<EtcdEndpointHealth> rows = await WaitAsync(rows => rows.All(r => r.Healthy), authorityKey);
+        IReadOnlyList<EtcdEndpointHealth> rows = await WaitAsync(rows => rows.All(r => r.Healthy), caKey);
         Assert.All(rows, row => Assert.True(row.Healthy, $"{row.Member}: {row.Error}"));
     }
 
     /// <summary>Polls the health until the condition holds or the time limit expires, and returns the last rows.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
-        Func<IReadOnlyList<EtcdEndpointHealth>, bool> desired, string? authorityKey = null)
+        Func<IReadOnlyList<EtcdEndpointHealth>, bool> desired, string? caKey = null)
     {
-        using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.CaKeyPath));
+        using EtcdClientCredentials client = Client(caKey ?? File.ReadAllText(Folder.CaKeyPath));
         using var limit = new CancellationTokenSource(HangGuard.Limit);
         IReadOnlyList<EtcdEndpointHealth> rows;
         do
@@ -263,9 +263,9 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _stopping.CancelAsync();
         await _kubelets;
-        _ending.Dispose();
+        _stopping.Dispose();
         foreach (HostProcess etcd in _etcds)
         {
             etcd.Dispose();
@@ -279,9 +279,9 @@ internal sealed class RunningCluster : IAsyncDisposable
         _files.Dispose();
     }
 
-    private EtcdClientCredentials Client(string authorityKey)
+    private EtcdClientCredentials Client(string caKey)
     {
-        using IssuingCa issuer = IssuingCa.Read(File.ReadAllText(Folder.CaCertificatePath), Encoding.UTF8.GetBytes(authorityKey));
+        using IssuingCa issuer = IssuingCa.Read(File.ReadAllText(Folder.CaCertificatePath), Encoding.UTF8.GetBytes(caKey));
         CertificateProfile profile = KubeadmCertificates.LeafOf(Topology, Topology.Members[0], KubeadmCertificates.HealthcheckClientName);
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
         return new EtcdClientCredentials(File.ReadAllText(Folder.CaCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
@@ -296,15 +296,15 @@ internal sealed class RunningCluster : IAsyncDisposable
     // Imitates the kubelet: etcd runs only while its manifest exists.
     private async Task RunKubeletAsync(int member)
     {
-        while (!_ending.IsCancellationRequested)
+        while (!_stopping.IsCancellationRequested)
         {
-            bool isWanted = File.Exists(_hosts[member][MemberSteps.ManifestPath]);
-            if (isWanted && _etcds[member].HasExited)
+            bool shouldRun = File.Exists(_hosts[member][MemberSteps.ManifestPath]);
+            if (shouldRun && _etcds[member].HasExited)
             {
                 _etcds[member].Dispose();
                 _etcds[member] = Start(_hosts[member], Topology.Members[member]);
             }
-            else if (!isWanted && !_etcds[member].HasExited)
+            else if (!shouldRun && !_etcds[member].HasExited)
             {
                 _etcds[member].Kill();
             }

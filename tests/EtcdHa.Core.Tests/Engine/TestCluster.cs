@@ -21,7 +21,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     private readonly IReadOnlyList<TestHost> _hosts;
     private readonly Dictionary<string, HostProcess> _etcds = [];
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private Task _kubelets = Task.CompletedTask;
 
     private TestCluster(IReadOnlyList<TestHost> hosts)
@@ -121,7 +121,7 @@ internal sealed class TestCluster : IAsyncDisposable
         Dictionary<string, string> Manifests() => Topology.Members.Select(m => (m.Name, Path: this[m.Name][MemberSteps.ManifestPath]))
             .Where(m => File.Exists(m.Path)).ToDictionary(m => m.Name, m => File.ReadAllText(m.Path));
         Dictionary<string, string> before = Manifests();
-        while (!_ending.IsCancellationRequested)
+        while (!_stopping.IsCancellationRequested)
         {
             Dictionary<string, string> now = Manifests();
             foreach (string member in now.Where(m => before.GetValueOrDefault(m.Key) != m.Value).Select(m => m.Key).Order())
@@ -206,9 +206,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _stopping.CancelAsync();
         await _kubelets;
-        _ending.Dispose();
+        _stopping.Dispose();
         await Hosts.DisposeAsync();
         foreach (string member in _etcds.Keys.ToList())
         {

@@ -5,9 +5,9 @@ namespace EtcdHa.Core.Tests.Host;
 
 public sealed class EtcdLogTests
 {
-    private const string Said = "member b3a4986d80afe339 has already been bootstrapped";
+    private const string FatalMessage = "member b3a4986d80afe339 has already been bootstrapped";
     private const string Zap = """{"level":"fatal","ts":"2026-11-26T15:14:43.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"member b3a4986d80afe339 has already been bootstrapped","stacktrace":"go.etcd.io/etcd"}""";
-    private const string Capnslog = "2026-11-26 15:14:43.123456 C | etcdmain: " + Said;
+    private const string Capnslog = "2026-11-26 15:14:43.123456 C | etcdmain: " + FatalMessage;
     private const string Chatter = """{"level":"info","ts":"2026-11-26T15:14:42.900Z","msg":"opened backend db","path":"/var/lib/etcd/member/snap/db"}""";
 
     [Theory]
@@ -16,8 +16,8 @@ public sealed class EtcdLogTests
     [InlineData("2026-11-26T15:14:43.123456789+01:00 stdout F {0}")]
     public void A_fatal_error_is_found_in_the_zap_capnslog_and_CRI_log_formats(string around)
     {
-        Assert.Equal("discovery failed: " + Said, Of(Wrapped(Chatter), Wrapped(Zap)));
-        Assert.Equal(Said, Of(Wrapped("2026-11-26 15:14:42.123456 I | etcdserver: name = infra2"), Wrapped(Capnslog)));
+        Assert.Equal("discovery failed: " + FatalMessage, Of(Wrapped(Chatter), Wrapped(Zap)));
+        Assert.Equal(FatalMessage, Of(Wrapped("2026-11-26 15:14:42.123456 I | etcdserver: name = infra2"), Wrapped(Capnslog)));
 
         string Wrapped(string line) => string.Format(CultureInfo.InvariantCulture, around, line);
     }
@@ -32,11 +32,11 @@ public sealed class EtcdLogTests
 
     [Fact]
     public void A_fatal_error_is_found_in_the_Docker_log_format()
-        => Assert.Equal(Said, Of("{\"log\":\"" + Capnslog + "\\n\",\"stream\":\"stderr\",\"time\":\"2026-11-26T15:14:43Z\"}"));
+        => Assert.Equal(FatalMessage, Of("{\"log\":\"" + Capnslog + "\\n\",\"stream\":\"stderr\",\"time\":\"2026-11-26T15:14:43Z\"}"));
 
     [Fact]
     public void A_repeated_fatal_error_is_reported_once_and_takes_precedence_over_later_errors()
-        => Assert.Equal("discovery failed: " + Said, Of(Zap, Chatter, Zap, """{"level":"error","msg":"later"}""", """{"level":"warn","msg":"last"}"""));
+        => Assert.Equal("discovery failed: " + FatalMessage, Of(Zap, Chatter, Zap, """{"level":"error","msg":"later"}""", """{"level":"warn","msg":"last"}"""));
 
     [Theory]
     [InlineData(false, "flag provided but not defined: -no-such")]

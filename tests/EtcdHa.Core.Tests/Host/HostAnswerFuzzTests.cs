@@ -60,7 +60,7 @@ public sealed class HostAnswerFuzzTests
         {
             FakeSshTransport transport = new((_, _) => Task.FromResult(new SshExecResult(status, null, output, error)));
             RemoteShell shell = new(transport, "infra0", markerSource: () => Marker);
-            return TypedOnly(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
+            return IgnoreModuleException(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
         }).Check(Seeded);
 
     [Fact]
@@ -68,18 +68,18 @@ public sealed class HostAnswerFuzzTests
     {
         Prop.ForAll(Text.ToArbitrary(), text =>
         {
-            TypedOnly(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]));
-            TypedOnly(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []));
-            TypedOnly(() => StatScript.ReadUnitLine(Answer(text)));
-            TypedOnly(() => PlacedKey.Read(Answer(text), ""));
-            TypedOnly(() => FileRead.Parse([new(FileReadKind.Text, "/etc/a")], Answer(text), []));
-            TypedOnly(() => DataDirectoryState.Read(Answer(text), Samples.Page()));
-            TypedOnly(() => RuntimeFacts.Read(text));
-            TypedOnly(() => KubeletJournal.Excerpt(text));
-            TypedOnly(() => RunJournalReader.ReadAll(Answer(text)));
-            TypedOnly(() => RunJournalReader.Earlier(Answer(text)));
-            TypedOnly(() => RunText.Refusal(new RemoteOutput("infra0", "try", 90, Encoding.UTF8.GetBytes(text), default)));
-            TypedOnly(() => KubeletRelease.Read(text));
+            IgnoreModuleException(() => StatScript.Read(Answer(text), ["/etc/a"], ["kubelet.service"]));
+            IgnoreModuleException(() => StatScript.Read(Answer("user|u|g|/h\n" + text), [], []));
+            IgnoreModuleException(() => StatScript.ReadUnitLine(Answer(text)));
+            IgnoreModuleException(() => PlacedKey.Read(Answer(text), ""));
+            IgnoreModuleException(() => FileRead.Parse([new(FileReadKind.Text, "/etc/a")], Answer(text), []));
+            IgnoreModuleException(() => DataDirectoryState.Read(Answer(text), Samples.Guide()));
+            IgnoreModuleException(() => RuntimeFacts.Read(text));
+            IgnoreModuleException(() => KubeletJournal.Excerpt(text));
+            IgnoreModuleException(() => RunJournalReader.ReadAll(Answer(text)));
+            IgnoreModuleException(() => RunJournalReader.Earlier(Answer(text)));
+            IgnoreModuleException(() => RunText.Refusal(new RemoteOutput("infra0", "try", 90, Encoding.UTF8.GetBytes(text), default)));
+            IgnoreModuleException(() => KubeletRelease.Read(text));
         }).Check(Seeded);
     }
 
@@ -89,18 +89,18 @@ public sealed class HostAnswerFuzzTests
         Gen<string> number = Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
         Prop.ForAll(number.ToArbitrary(), number.ToArbitrary(), number.ToArbitrary(), (a, b, c) =>
         {
-            TypedOnly(() => StatScript.Read(
+            IgnoreModuleException(() => StatScript.Read(
                 Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"), ["/etc/a"], ["kubelet.service"]));
-            TypedOnly(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")));
+            IgnoreModuleException(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")));
         }).Check(Seeded);
     }
 
     [Fact]
     public void Any_error_output_becomes_one_short_line_without_control_characters() => Prop.ForAll(Text.ToArbitrary(), text =>
     {
-        byte[] said = Encoding.UTF8.GetBytes(text + "sudo: " + text);
-        string line = RemoteText.LastLines(said);
-        _ = SudoRefusal.Recognize(said, "infra0", Marker);
+        byte[] errorOutput = Encoding.UTF8.GetBytes(text + "sudo: " + text);
+        string line = RemoteText.LastLines(errorOutput);
+        _ = SudoRefusal.Recognize(errorOutput, "infra0", Marker);
         return line.Length is > 0 and <= 801 && !line.Any(char.IsControl);
     }).Check(Seeded);
 
@@ -153,7 +153,7 @@ public sealed class HostAnswerFuzzTests
             isCut = cut;
             for (position = 0; position < length; position++)
             {
-                TypedOnly(() => StatScript.Read(
+                IgnoreModuleException(() => StatScript.Read(
                     shell.RunAsync(new RemoteScript("look", "true"), CancellationToken.None).GetAwaiter().GetResult().Answer, ["/etc/a"], []));
             }
         }
@@ -161,7 +161,7 @@ public sealed class HostAnswerFuzzTests
 
     private static RemoteAnswer Answer(string text) => new("infra0", text);
 
-    private static void TypedOnly(Func<object?> read)
+    private static void IgnoreModuleException(Func<object?> read)
     {
         try
         {

@@ -20,7 +20,7 @@ public sealed class MemberFactsTests
         Directory.CreateDirectory(Path.GetDirectoryName(host[path])!);
         File.CreateSymbolicLink(host[path], "/etc/kubernetes/pki/etcd/ca.key");
 
-        Assert.Empty((await LookAsync(host, path)).Texts);
+        Assert.Empty((await ObserveAsync(host, path)).Texts);
     }
 
     // Simulates a link that replaces the file between the check of its type and the read.
@@ -30,7 +30,7 @@ public sealed class MemberFactsTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.KubeadmConfigPath, Secret, "600");
 
-        Assert.DoesNotContain(Secret, (await LookAsync(host, MemberSteps.KubeadmConfigPath)).Texts.Values);
+        Assert.DoesNotContain(Secret, (await ObserveAsync(host, MemberSteps.KubeadmConfigPath)).Texts.Values);
     }
 
     [Fact]
@@ -39,10 +39,10 @@ public sealed class MemberFactsTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.KubeadmConfigPath, "a: \u001b[2J\u202eb\r\n\tc\r", owner: "1000:1000");
 
-        Assert.Equal("a: \uFFFD[2J\uFFFDb\r\n\tc\uFFFD", (await LookAsync(host, MemberSteps.KubeadmConfigPath)).Texts[MemberSteps.KubeadmConfigPath]);
+        Assert.Equal("a: \uFFFD[2J\uFFFDb\r\n\tc\uFFFD", (await ObserveAsync(host, MemberSteps.KubeadmConfigPath)).Texts[MemberSteps.KubeadmConfigPath]);
     }
 
-    private static Task<MemberFacts> LookAsync(TestHost host, string path) => MemberFacts.AtAsync(
-        host.Session, TestHost.Site(Samples.Page()), [new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] }], [path],
+    private static Task<MemberFacts> ObserveAsync(TestHost host, string path) => MemberFacts.AtAsync(
+        host.Session, TestHost.FirstMember(Samples.Guide()), [new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] }], [path],
         TestContext.Current.CancellationToken);
 }

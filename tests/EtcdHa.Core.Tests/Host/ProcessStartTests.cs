@@ -5,22 +5,22 @@ namespace EtcdHa.Core.Tests.Host;
 [Integration]
 public sealed class ProcessStartTests
 {
-    private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
+    private const string CaPath = "/etc/kubernetes/pki/etcd/ca.crt";
 
     [Fact]
     public async Task An_API_server_is_outdated_if_the_CA_file_changed_after_it_started()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write(Authority, "both", "644");
+        host.Write(CaPath, "both", "644");
         string program = Path.Combine(host.Root, "kube-apiserver");
         File.CreateSymbolicLink(program, "/usr/bin/dash");
         using HostProcess server = host.Start(program, "-c", "read -r line; :");
         foreach ((int hours, bool isTooOld) in new[] { (-1, false), (1, true) })
         {
-            File.SetLastWriteTimeUtc(host[Authority], DateTime.UtcNow.AddHours(hours));
+            File.SetLastWriteTimeUtc(host[CaPath], DateTime.UtcNow.AddHours(hours));
             Assert.Equal(
                 isTooOld,
-                await host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, Authority), TestContext.Current.CancellationToken));
+                await host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, CaPath), TestContext.Current.CancellationToken));
         }
 
         Assert.True(await host.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));

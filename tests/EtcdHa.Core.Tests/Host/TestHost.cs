@@ -105,7 +105,7 @@ internal sealed class TestHost : IAsyncDisposable
         new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, ReconnectPolicy.Never);
 
     /// <summary>A topology's first member on this host.</summary>
-    public static MemberTarget Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
+    public static MemberTarget FirstMember(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
 
     /// <summary>Maps a path on the host to its path on this machine.</summary>
     public string this[string path]

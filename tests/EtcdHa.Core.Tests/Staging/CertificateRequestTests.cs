@@ -117,7 +117,7 @@ public sealed class CertificateRequestTests : IDisposable
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KeyAlgorithm = algorithm };
         IReadOnlyList<EtcdCertificateRequest> requests = await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         string[] signed = [.. await Task.WhenAll(requests.Select(r => Sign(r)))];
         Assert.Null(_staging.Certificates(topology, Infra0, Now).Find([]));
 
@@ -146,7 +146,7 @@ public sealed class CertificateRequestTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         string[] signed = [.. await Task.WhenAll(requests.Select(r => Sign(r)))];
         string bundle = _temporary["bundle.pem"];
         File.WriteAllText(bundle, "noise\n" + string.Concat(signed.Reverse().Append(_staging.CaCertificatePath).Select(File.ReadAllText)));
@@ -162,7 +162,7 @@ public sealed class CertificateRequestTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         Dictionary<string, string> before = Contents();
         string bare = await Sign(requests[0], copyExtensions: false);
         string valid = await Sign(requests[1]);
@@ -177,7 +177,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Contains(requests[0].Path, error.RecommendedAction, StringComparison.Ordinal);
 
         Wording.Approve(Refused(valid, Now.AddDays(60)).Message, Wording.Time);
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         Wording.Approve(Refused(valid).Message);
         await Ensure(CertificateReplacement.All);
         Assert.Equal("CertificateRequestNotFound", Refused(valid).ErrorId);
@@ -190,7 +190,7 @@ public sealed class CertificateRequestTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         string first = await Sign(requests[0]);
         new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false);
         string second = await Sign(requests[0]);
@@ -207,7 +207,7 @@ public sealed class CertificateRequestTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
-        await StageForeignAuthority();
+        await StageForeignCaAsync();
         new SignedCertificates(_staging, _topology, await Sign(requests[0]), Now).Import([Infra0], force: false);
         File.Delete(requests[0].KeyPath);
 
@@ -253,7 +253,7 @@ public sealed class CertificateRequestTests : IDisposable
         => _staging.Requests(_topology, Infra0).EnsureAsync(replacement, default);
 
     // Stages the certificate of an external CA. Its key stays outside the staging folder.
-    private async Task StageForeignAuthority()
+    private async Task StageForeignCaAsync()
     {
         await OpenSsl.RunAsync(
             "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", _temporary["ca.key"], "-out", _temporary["ca.crt"], "-days", "365", "-subj", "/O=Example/CN=Example etcd CA",

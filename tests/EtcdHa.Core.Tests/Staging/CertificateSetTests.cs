@@ -173,7 +173,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     public async Task A_set_of_another_CA_is_refused_and_replaced_on_demand()
     {
         await Ensure();
-        using PemWithKey other = Make.Authority();
+        using PemWithKey other = Make.Ca();
         File.WriteAllText(_temporary["other.crt"], other.Pem);
         File.WriteAllText(_temporary["other.key"], Make.KeyText(other));
         _staging.Ca.Import(_temporary["other.crt"], _temporary["other.key"], Make.Now, force: true);

@@ -21,7 +21,7 @@ public sealed partial class ThirdPartyCertificateTests
     [Fact]
     public async Task Import_and_etcd_accept_an_intermediate_CA_without_its_root_and_with_a_path_length_of_0()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         string below = _temporary["intermediate"];
         await OpenSsl.RunAsync(
             "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", below + ".key", "-subj", "/CN=below",
@@ -36,15 +36,15 @@ public sealed partial class ThirdPartyCertificateTests
     [InlineData("secp224r1", Accepted)]
     [InlineData("secp521r1", Accepted)]
     public async Task Import_and_etcd_accept_the_same_CA_curves(string curve, string verdict)
-        => await RequireVerdictAsync(verdict, await AuthorityAsync(curve: curve));
+        => await RequireVerdictAsync(verdict, await CreateCaAsync(curve: curve));
 
     [Theory]
     [InlineData("secp256k1", UnknownCurve)]
     [InlineData("prime256v1", Accepted)]
     public async Task Import_and_etcd_accept_the_same_extra_certificates_in_a_CA_bundle(string curve, string verdict)
     {
-        string other = File.ReadAllText(await AuthorityAsync(curve: curve) + ".crt");
-        string ca = await AuthorityAsync();
+        string other = File.ReadAllText(await CreateCaAsync(curve: curve) + ".crt");
+        string ca = await CreateCaAsync();
         File.AppendAllText(ca + ".crt", other);
 
         await RequireVerdictAsync(verdict, ca);
@@ -77,7 +77,7 @@ public sealed partial class ThirdPartyCertificateTests
     [InlineData("tlsfeature=critical,status_request", Unhandled)]
     [InlineData("basicConstraints=critical,CA:FALSE", WrongSignature)]
     public async Task Import_and_etcd_accept_the_same_CA_extensions(string extension, string verdict)
-        => await RequireVerdictAsync(verdict, await AuthorityAsync(extension));
+        => await RequireVerdictAsync(verdict, await CreateCaAsync(extension));
 
     [Theory]
     [InlineData("-sha256 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:32", Accepted)]
@@ -85,7 +85,7 @@ public sealed partial class ThirdPartyCertificateTests
     [InlineData("-sha256 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:20", WrongSignature)]
     [InlineData("-sha1", WrongSignature)]
     public async Task Import_and_etcd_accept_the_same_signature_algorithms(string options, string verdict)
-        => await RequireVerdictAsync(verdict, await AuthorityAsync(curve: null), options.Split(' '));
+        => await RequireVerdictAsync(verdict, await CreateCaAsync(curve: null), options.Split(' '));
 
     [Theory]
     [InlineData("subjectAltName=DNS:infra0,DNS:localhost,IP:{0},IP:127.0.0.1,IP:::1,DNS:infra0.corp.example", Accepted)]
@@ -98,12 +98,12 @@ public sealed partial class ThirdPartyCertificateTests
     {
         File.WriteAllText(_temporary["ext"], extension.Replace("{0}", _address, StringComparison.Ordinal));
 
-        await RequireVerdictAsync(verdict, await AuthorityAsync(), ["-extfile", _temporary["ext"]]);
+        await RequireVerdictAsync(verdict, await CreateCaAsync(), ["-extfile", _temporary["ext"]]);
     }
 
     [Fact]
     public async Task Etcd_accepts_certificates_that_were_imported_from_UTF_16()
-        => await RequireVerdictAsync(Accepted, await AuthorityAsync(), encoding: Encoding.Unicode);
+        => await RequireVerdictAsync(Accepted, await CreateCaAsync(), encoding: Encoding.Unicode);
 
     // etcd gets the staged files if the import accepted them, and the original files otherwise.
     private async Task RequireVerdictAsync(string verdict, string ca, string[]? signing = null, Encoding? encoding = null)
@@ -112,29 +112,29 @@ public sealed partial class ThirdPartyCertificateTests
         var member = new EtcdMember("infra0", _address);
         EtcdTopology topology = Make.Topology(members: [member]) with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
         await _staging.Requests(topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
-        string authority = ca + ".crt";
+        string caFile = ca + ".crt";
         string leaf = _temporary["leaf.crt"];
         await OpenSsl.RunAsync(
         [
-            "x509", "-req", "-in", _staging.RequestPath(member, Server), "-CA", authority, "-CAkey", ca + ".key",
+            "x509", "-req", "-in", _staging.RequestPath(member, Server), "-CA", caFile, "-CAkey", ca + ".key",
             "-copy_extensions", "copy", .. signing ?? [], "-out", leaf,
         ]);
-        foreach (string file in (string[])[authority, leaf])
+        foreach (string file in (string[])[caFile, leaf])
         {
             File.WriteAllText(file, File.ReadAllText(file), encoding ?? Encoding.ASCII);
         }
 
         Exception? refusal = Record.Exception(() =>
         {
-            _staging.Ca.Import(authority, null, Now, force: false);
+            _staging.Ca.Import(caFile, null, Now, force: false);
             Assert.Single(new SignedCertificates(_staging, topology, leaf, Now).Import([member], force: false));
-            authority = _staging.CaCertificatePath;
+            caFile = _staging.CaCertificatePath;
             leaf = _staging.HostFilePath(member, Server + ".crt");
         });
         string key = _staging.HostFilePath(member, Server + ".key");
-        string said = await GoHandshake.VerdictAsync(_address, authority, leaf, key, _temporary["etcd"]);
+        string output = await GoHandshake.VerdictAsync(_address, caFile, leaf, key, _temporary["etcd"]);
 
-        Assert.True(said.Contains(verdict, StringComparison.Ordinal), said);
+        Assert.True(output.Contains(verdict, StringComparison.Ordinal), output);
         Assert.True(verdict == Accepted ? refusal is null : refusal is EtcdCertificateException, refusal?.ToString() ?? "It was imported.");
     }
 }

@@ -21,7 +21,7 @@ public sealed class PortableFilesTests : IDisposable
     {
         Directory.CreateDirectory(_folder[hasGit ? "repo/.git" : "repo"]);
         string file = _folder["repo/cluster/etcd.yaml"];
-        EtcdTopology topology = Samples.Page() with { Ssh = new() { IdentityFile = [_folder[key]] } };
+        EtcdTopology topology = Samples.Guide() with { Ssh = new() { IdentityFile = [_folder[key]] } };
 
         TopologyStore.Export(topology, file, withSchema: false, replace: false);
         TopologyStore.Export(topology, file, withSchema: false, replace: false);
@@ -34,7 +34,7 @@ public sealed class PortableFilesTests : IDisposable
     public void A_path_that_an_update_adds_is_relative_too()
     {
         string file = _folder["etcd.yaml"];
-        TopologyStore.Export(Samples.Page(), file, withSchema: false, replace: false);
+        TopologyStore.Export(Samples.Guide(), file, withSchema: false, replace: false);
         var added = new EtcdMember("infra3", "10.0.0.9") { SshTarget = new("10.0.0.9") { KnownHostsFile = [_folder["hosts"], "~/hosts"] } };
 
         TopologyStore.Edit(file, old => old with { Members = [.. old.Members, added] });
@@ -57,7 +57,7 @@ public sealed class PortableFilesTests : IDisposable
             Time = DateTimeOffset.UnixEpoch,
             Source = name,
             Snapshot = new EtcdSnapshot { Path = _folder["backup.db"], Length = 0, Sha256 = "" },
-            Topology = Samples.Page(),
+            Topology = Samples.Guide(),
         };
 
         string key = new StagingFolder(_folder.Path).KeyPath(new EtcdMember(name, "10.0.0.6"), "etcd/peer");

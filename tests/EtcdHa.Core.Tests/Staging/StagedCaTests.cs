@@ -108,8 +108,8 @@ public sealed class StagedCaTests : IDisposable
         File.Delete(_staging.CaCertificatePath);
         File.Delete(_staging.CaKeyPath);
         Assert.Equal(EtcdChange.Created, (await Ensure(later)).Status);
-        EtcdCertificateSet anew = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Invalid, default);
-        Assert.All(anew.Certificates, c => Assert.Equal(EtcdChange.Updated, c.Status));
+        EtcdCertificateSet reissued = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Invalid, default);
+        Assert.All(reissued.Certificates, c => Assert.Equal(EtcdChange.Updated, c.Status));
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class StagedCaTests : IDisposable
         await Ensure();
         await AssertWrong("CertificateNotYetValid", () => Ensure(Make.Now.AddDays(-1)));
 
-        using PemWithKey other = Make.Authority();
+        using PemWithKey other = Make.Ca();
         File.WriteAllBytes(_staging.CaKeyPath, other.KeyPem.ToArray());
         await AssertWrong("CertificateKeyMismatch", Ensure);
         File.WriteAllText(_staging.CaKeyPath, Foreign.Ed25519Key);
@@ -126,7 +126,7 @@ public sealed class StagedCaTests : IDisposable
         File.WriteAllText(_staging.CaCertificatePath, "garbage");
         await AssertWrong("CertificateUnreadable", Ensure);
         File.Delete(_staging.CaKeyPath);
-        File.WriteAllText(_staging.CaCertificatePath, Foreign.Ed25519Authority);
+        File.WriteAllText(_staging.CaCertificatePath, Foreign.Ed25519Ca);
         await AssertWrong("KeyAlgorithmUnsupported", () => Ensure(Make.Now.AddDays(1)));
     }
 
@@ -153,7 +153,7 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void An_imported_CA_is_written_in_kubeadms_form()
     {
-        using PemWithKey source = Make.Authority();
+        using PemWithKey source = Make.Ca();
         using ECDsa key = ECDsa.Create();
         key.ImportFromPem(Make.KeyText(source));
         string bundle = "a comment\r\n" + source.Pem.ReplaceLineEndings("\r\n") + key.ExportPkcs8PrivateKeyPem();
@@ -169,7 +169,7 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void A_CA_with_a_byte_order_mark_is_imported()
     {
-        using PemWithKey source = Make.Authority();
+        using PemWithKey source = Make.Ca();
         Assert.True(Import("\uFEFF" + source.Pem, "\uFEFF" + Make.KeyText(source)).HasKey);
         Assert.Equal(source.Pem, File.ReadAllText(_staging.CaCertificatePath));
     }
@@ -177,8 +177,8 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void All_certificates_of_a_bundle_are_kept()
     {
-        using PemWithKey next = Make.Authority();
-        using PemWithKey old = Make.Authority();
+        using PemWithKey next = Make.Ca();
+        using PemWithKey old = Make.Ca();
         Import(next.Pem + old.Pem, Make.KeyText(next));
 
         Assert.Equal(next.Pem + old.Pem, File.ReadAllText(_staging.CaCertificatePath));
@@ -188,7 +188,7 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void A_CA_may_be_imported_without_its_key_and_the_key_later()
     {
-        using PemWithKey source = Make.Authority();
+        using PemWithKey source = Make.Ca();
 
         Assert.False(Import(source.Pem, null).HasKey);
         EtcdCertificateAuthority withKey = Import(source.Pem, Make.KeyText(source));
@@ -200,8 +200,8 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void A_different_CA_is_replaced_only_by_force()
     {
-        using PemWithKey first = Make.Authority();
-        using PemWithKey second = Make.Authority();
+        using PemWithKey first = Make.Ca();
+        using PemWithKey second = Make.Ca();
         Import(first.Pem, Make.KeyText(first));
 
         Assert.Equal("CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(second.Pem, Make.KeyText(second))).ErrorId);
@@ -216,21 +216,21 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public void A_staged_key_without_its_certificate_accepts_only_the_matching_CA_certificate()
     {
-        using PemWithKey source = Make.Authority();
-        using PemWithKey stranger = Make.Authority();
+        using PemWithKey source = Make.Ca();
+        using PemWithKey stranger = Make.Ca();
         Import(source.Pem, Make.KeyText(source));
         File.Delete(_staging.CaCertificatePath);
 
         Assert.Equal("CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
-        EtcdCertificateAuthority whole = Import(source.Pem, null);
-        Assert.Equal((true, EtcdChange.Updated), (whole.HasKey, whole.Status));
+        EtcdCertificateAuthority complete = Import(source.Pem, null);
+        Assert.Equal((true, EtcdChange.Updated), (complete.HasKey, complete.Status));
     }
 
     [Fact]
     public void An_invalid_CA_is_not_imported()
     {
-        using PemWithKey source = Make.Authority();
-        using PemWithKey other = Make.Authority();
+        using PemWithKey source = Make.Ca();
+        using PemWithKey other = Make.Ca();
         using PemWithKey leaf = Make.Leaf(source, Make.Profile(KubeadmCertificates.PeerName));
 
         Assert.Equal("CertificateKeyMismatch", ImportError(source.Pem, Make.KeyText(other), Make.Now));
@@ -238,7 +238,7 @@ public sealed class StagedCaTests : IDisposable
         Assert.Equal("CertificateExpired", ImportError(source.Pem, null, Make.Now.AddYears(11)));
         Assert.Equal("CertificateNotYetValid", ImportError(source.Pem, null, Make.Now.AddYears(-1)));
         Assert.Equal("CertificateUnreadable", ImportError("", null, Make.Now));
-        Assert.Equal("KeyAlgorithmUnsupported", ImportError(Foreign.Ed25519Authority, null, Make.Now.AddDays(1)));
+        Assert.Equal("KeyAlgorithmUnsupported", ImportError(Foreign.Ed25519Ca, null, Make.Now.AddDays(1)));
         Assert.Equal("CertificateFileUnreadable", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Import(_temporary["none.crt"], null, Make.Now, false)).ErrorId);
         Assert.False(Directory.Exists(_staging.Path));
     }

@@ -94,9 +94,9 @@ public sealed class StagedTopologyTests
 
     private static EtcdTopology With(string token) => token switch
     {
-        "none" => Samples.Page(),
-        "new" => Samples.Page() with { IsTokenGenerated = true },
-        _ when token.StartsWith("made:", StringComparison.Ordinal) => Samples.Page() with { InitialClusterToken = token[5..], IsTokenGenerated = true },
-        _ => Samples.Page() with { InitialClusterToken = token },
+        "none" => Samples.Guide(),
+        "new" => Samples.Guide() with { IsTokenGenerated = true },
+        _ when token.StartsWith("made:", StringComparison.Ordinal) => Samples.Guide() with { InitialClusterToken = token[5..], IsTokenGenerated = true },
+        _ => Samples.Guide() with { InitialClusterToken = token },
     };
 }

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Tests.Staging;
 [Integration]
 public sealed partial class ThirdPartyCertificateTests : IDisposable
 {
-    private const string Authority = "keyUsage=critical,keyCertSign,cRLSign";
+    private const string CaKeyUsage = "keyUsage=critical,keyCertSign,cRLSign";
 
     private readonly TemporaryFolder _temporary = new();
     private readonly StagingFolder _staging;
@@ -31,7 +31,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("secp521r1", null, "")]
     public async Task A_CA_on_a_curve_that_Go_does_not_support_is_refused_with_the_curve_name(string curve, string? error, string text)
     {
-        string ca = await AuthorityAsync(curve: curve);
+        string ca = await CreateCaAsync(curve: curve);
         if (error is null)
         {
             Assert.Equal(EtcdChange.Created, Import(ca).Status);
@@ -46,9 +46,9 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task A_bundle_with_a_certificate_that_Go_cannot_parse_is_refused_with_the_reason()
     {
-        string ca = await AuthorityAsync(curve: "secp256k1");
+        string ca = await CreateCaAsync(curve: "secp256k1");
         string unreadable = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
-        await AuthorityAsync();
+        await CreateCaAsync();
         await File.AppendAllTextAsync(ca + ".crt", unreadable, TestContext.Current.CancellationToken);
 
         string message = Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message;
@@ -60,9 +60,9 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task The_certificate_that_matches_the_key_is_moved_to_the_front_of_a_CA_bundle()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         string other = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
-        await AuthorityAsync();
+        await CreateCaAsync();
         string own = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(ca + ".crt", other + own, TestContext.Current.CancellationToken);
 
@@ -74,7 +74,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task A_key_with_explicit_curve_parameters_is_refused_with_the_command_that_converts_it()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         await OpenSsl.RunAsync(["ec", "-in", ca + ".key", "-param_enc", "explicit", "-out", ca + ".explicit"]);
         File.Move(ca + ".explicit", ca + ".key", overwrite: true);
 
@@ -86,10 +86,10 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("clientAuth", false)]
     [InlineData("serverAuth,clientAuth", true)]
     [InlineData("anyExtendedKeyUsage", true)]
-    public async Task A_CA_with_extended_key_usages_must_allow_server_and_client_authentication(string usages, bool isRight)
+    public async Task A_CA_with_extended_key_usages_must_allow_server_and_client_authentication(string usages, bool isValid)
     {
-        string ca = await AuthorityAsync("extendedKeyUsage=" + usages);
-        if (isRight)
+        string ca = await CreateCaAsync("extendedKeyUsage=" + usages);
+        if (isValid)
         {
             Import(ca);
             return;
@@ -107,7 +107,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("excluded;DNS:corp.example", null)]
     public async Task SANs_that_violate_the_name_constraints_of_the_CA_are_reported_before_anything_is_signed(string constraints, string? forbidden)
     {
-        Import(await AuthorityAsync("nameConstraints=critical," + constraints));
+        Import(await CreateCaAsync("nameConstraints=critical," + constraints));
         StagedCertificates certificates = _staging.Certificates(_topology, _topology.Members[0], Now);
         if (forbidden is null)
         {
@@ -127,7 +127,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("excluded;DNS:foo.")]
     public async Task Name_constraints_that_Go_does_not_support_or_cannot_parse_are_refused(string constraints)
     {
-        string ca = await AuthorityAsync("nameConstraints=critical," + constraints);
+        string ca = await CreateCaAsync("nameConstraints=critical," + constraints);
 
         Assert.Throws<EtcdCertificateException>(() => Import(ca));
     }
@@ -137,7 +137,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("tlsfeature=critical,status_request", "1.3.6.1.5.5.7.1.24")]
     public async Task A_CA_with_a_critical_extension_that_etcd_rejects_is_refused(string extension, string identifier)
     {
-        string ca = await AuthorityAsync(extension);
+        string ca = await CreateCaAsync(extension);
 
         string message = Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message;
         Wording.Mentions(message, identifier);
@@ -147,7 +147,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task A_leaf_with_a_critical_extension_that_etcd_does_not_know_is_refused()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         await File.WriteAllTextAsync(_temporary["ext"], "1.2.3.4=critical,ASN1:UTF8String:x", TestContext.Current.CancellationToken);
 
         Action import = await SignedAsync(ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy", "-extfile", _temporary["ext"]);
@@ -159,12 +159,12 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("sha256", "32", true)]
     [InlineData("sha512", "64", true)]
     [InlineData("sha256", "20", false)]
-    public async Task An_RSASSA_PSS_signature_is_accepted_where_Go_accepts_it(string hash, string salt, bool isRight)
+    public async Task An_RSASSA_PSS_signature_is_accepted_where_Go_accepts_it(string hash, string salt, bool isValid)
     {
-        string ca = await AuthorityAsync(curve: null);
+        string ca = await CreateCaAsync(curve: null);
         Action import = await SignedAsync(
             ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy", "-" + hash, "-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:" + salt);
-        if (isRight)
+        if (isValid)
         {
             import();
             return;
@@ -179,7 +179,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth")]
     public async Task Extra_SANs_or_usages_cause_a_warning(string name, string extensions)
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         await File.WriteAllTextAsync(_temporary["ext"], extensions, TestContext.Current.CancellationToken);
         List<string> warnings = [];
 
@@ -193,7 +193,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("utf-16BE")]
     public async Task PEM_in_UTF_16_is_read(string encoding)
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         foreach (string file in (string[])[ca + ".crt", ca + ".key"])
         {
             File.WriteAllText(file, File.ReadAllText(file), Encoding.GetEncoding(encoding));
@@ -210,7 +210,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("a key in DER", "openssl pkey -inform DER -in", "pkey", "-outform", "DER", "-in", "{0}.key")]
     public async Task A_file_that_is_not_PEM_is_refused_with_its_format_and_the_command_that_converts_it(string form, string command, params string[] made)
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         await OpenSsl.RunAsync([.. made.Select(word => word.Replace("{0}", ca, StringComparison.Ordinal)), "-out", _temporary["binary"]]);
 
         EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(
@@ -224,7 +224,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task An_empty_certificate_file_is_refused()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         File.WriteAllText(ca + ".crt", "");
 
         Assert.Equal("CertificateUnreadable", Assert.Throws<EtcdCertificateException>(() => Import(ca)).ErrorId);
@@ -233,7 +233,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Fact]
     public async Task PKCS7_with_a_CERTIFICATE_header_is_detected_and_refused()
     {
-        string ca = await AuthorityAsync();
+        string ca = await CreateCaAsync();
         string? text = await OpenSsl.RunAsync(["crl2pkcs7", "-nocrl", "-certfile", ca + ".crt"]);
         File.WriteAllText(ca + ".crt", text!.Replace("PKCS7", "CERTIFICATE", StringComparison.Ordinal));
 
@@ -243,16 +243,16 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     private EtcdCertificateAuthority Import(string ca) => _staging.Ca.Import(ca + ".crt", ca + ".key", Now, force: false);
 
     /// <returns>The path of its files, without extension.</returns>
-    private async Task<string> AuthorityAsync(string? extension = null, string? curve = "prime256v1")
+    private async Task<string> CreateCaAsync(string? extension = null, string? curve = "prime256v1")
     {
         await OpenSsl.RequireAsync();
         string path = _temporary["ca"];
         string[] key = curve is null ? ["genrsa", "-out", path + ".key", "2048"] : ["ecparam", "-name", curve, "-genkey", "-noout", "-out", path + ".key"];
         await OpenSsl.RunAsync(key);
         string[] more = extension is null ? [] : ["-addext", extension];
-        string? said = await OpenSsl.RunAsync(
-            ["req", "-x509", "-new", "-key", path + ".key", "-subj", "/CN=ca", "-days", "3650", "-addext", Authority, .. more, "-out", path + ".crt"]);
-        Assert.True(File.Exists(path + ".crt"), said);
+        string? output = await OpenSsl.RunAsync(
+            ["req", "-x509", "-new", "-key", path + ".key", "-subj", "/CN=ca", "-days", "3650", "-addext", CaKeyUsage, .. more, "-out", path + ".crt"]);
+        Assert.True(File.Exists(path + ".crt"), output);
         return path;
     }
 
@@ -266,9 +266,9 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
             await _staging.Requests(_topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
         string request = requests.Single(r => r.Name == name).Path;
         string signed = _temporary["signed.crt"];
-        string? said = await OpenSsl.RunAsync(
+        string? output = await OpenSsl.RunAsync(
             ["x509", "-req", "-in", request, "-CA", ca + ".crt", "-CAkey", ca + ".key", "-set_serial", "1001", "-days", "365", .. options, "-out", signed]);
-        Assert.True(File.Exists(signed), said);
+        Assert.True(File.Exists(signed), output);
         return () =>
         {
             var certificates = new SignedCertificates(_staging, _topology, signed, Now);

@@ -15,21 +15,21 @@ public sealed class TopologyStoreTests : IDisposable
     [Fact]
     public void A_topology_is_written_with_its_schema_beside_it_and_read_back()
     {
-        TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
 
         Assert.Equal(TopologyFile.Schema, File.ReadAllText(_folder[TopologyFile.SchemaFileName]));
-        Assert.Equal(Samples.Page().Members, TopologyStore.Load(File1).Members);
+        Assert.Equal(Samples.Guide().Members, TopologyStore.Load(File1).Members);
         Assert.Equal(["cluster.yaml", TopologyFile.SchemaFileName], Entries());
     }
 
     [Fact]
     public void The_same_topology_again_leaves_the_files_alone()
     {
-        TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
         File.SetLastWriteTimeUtc(File1, DateTime.UnixEpoch);
 
-        TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false);
-        TopologyStore.Export(Samples.Page(), File1, withSchema: false, replace: true);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
 
         Assert.Equal(DateTime.UnixEpoch, File.GetLastWriteTimeUtc(File1));
     }
@@ -37,7 +37,7 @@ public sealed class TopologyStoreTests : IDisposable
     [Fact]
     public void Member_changes_are_written_to_the_file_and_keep_the_member_order()
     {
-        EtcdTopology old = Samples.Page();
+        EtcdTopology old = Samples.Guide();
         TopologyStore.Export(old, File1, withSchema: false, replace: false);
         EtcdTopology replaced = old with { ClusterId = "beef" };
         var added = new EtcdMember("infra9", "10.0.0.99");
@@ -67,14 +67,14 @@ public sealed class TopologyStoreTests : IDisposable
     {
         File.WriteAllText(File1, "mine");
 
-        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false));
+        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false));
 
         Assert.Equal("FileAlreadyExists", error.ErrorId);
         Assert.Equal("mine", File.ReadAllText(File1));
         Assert.Equal(["cluster.yaml"], Entries());
 
-        TopologyStore.Export(Samples.Page(), File1, withSchema: false, replace: true);
-        Assert.Equal(TopologyFile.Write(Samples.Page()), File.ReadAllText(File1));
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
+        Assert.Equal(TopologyFile.Write(Samples.Guide()), File.ReadAllText(File1));
     }
 
     [Integration]
@@ -84,10 +84,10 @@ public sealed class TopologyStoreTests : IDisposable
         File.WriteAllText(_folder["real.yaml"], "mine");
         File.CreateSymbolicLink(File1, "real.yaml");
 
-        TopologyStore.Export(Samples.Page(), File1, withSchema: false, replace: true);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
 
         Assert.Equal("real.yaml", new FileInfo(File1).LinkTarget);
-        Assert.Equal(TopologyFile.Write(Samples.Page()), File.ReadAllText(_folder["real.yaml"]));
+        Assert.Equal(TopologyFile.Write(Samples.Guide()), File.ReadAllText(_folder["real.yaml"]));
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class TopologyStoreTests : IDisposable
             File.SetUnixFileMode(_folder.Path, (UnixFileMode)0x1FF);
         }
 
-        TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false);
+        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
 
         Assert.True(File.Exists(File1));
     }
@@ -109,7 +109,7 @@ public sealed class TopologyStoreTests : IDisposable
         Directory.CreateDirectory(File1);
 
         EtcdTopologyException read = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(File1));
-        EtcdStagingException write = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Page(), File1, withSchema: false, replace: true));
+        EtcdStagingException write = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true));
         EtcdTopologyException missing = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(_folder["missing.yaml"]));
 
         Assert.Equal(("TopologyFileUnreadable", "TopologyFileUnwritable", "TopologyFileUnreadable"), (read.ErrorId, write.ErrorId, missing.ErrorId));
@@ -120,8 +120,8 @@ public sealed class TopologyStoreTests : IDisposable
     [Fact]
     public void A_version_change_is_written_to_the_file_and_relative_paths_stay_relative()
     {
-        EtcdTopology page = Samples.Page() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
-        TopologyStore.Export(page with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
+        EtcdTopology guide = Samples.Guide() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
+        TopologyStore.Export(guide with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
         EtcdTopology desired = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
         TopologyStore.Edit(File1, file => file.WithVersionOf(desired));
@@ -130,15 +130,15 @@ public sealed class TopologyStoreTests : IDisposable
         Assert.DoesNotContain(_folder.Path, File.ReadAllText(File1), StringComparison.Ordinal);
 
         File.AppendAllText(File1, "# ours\n");
-        TopologyStore.Edit(File1, file => file.WithVersionOf(page));
-        Assert.Equal(page.ImageTag, TopologyStore.Load(File1).ImageTag);
+        TopologyStore.Edit(File1, file => file.WithVersionOf(guide));
+        Assert.Equal(guide.ImageTag, TopologyStore.Load(File1).ImageTag);
     }
 
     [Integration]
     [Fact]
     public void Relative_paths_in_a_file_are_relative_to_it()
     {
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             Ssh = new EtcdSshSettings { IdentityFile = ["keys/id", "~/.ssh/id", "/abs/id"], IdentityAgent = "$AGENT", JumpHost = [new("a") { IdentityAgent = "agent" }] },
         };
@@ -154,9 +154,9 @@ public sealed class TopologyStoreTests : IDisposable
     [InlineData("none", false)]
     public void A_relative_SSH_config_path_is_resolved_against_the_topology_file_and_none_is_kept_as_is(string text, bool isPath)
     {
-        EtcdTopology page = Samples.Page();
-        EtcdMember member = page.Members[0] with { SshTarget = new EtcdSshTarget("h") { ConfigFile = text } };
-        TopologyStore.Export(page with { Members = [member, .. page.Members.Skip(1)] }, File1, withSchema: false, replace: false);
+        EtcdTopology guide = Samples.Guide();
+        EtcdMember member = guide.Members[0] with { SshTarget = new EtcdSshTarget("h") { ConfigFile = text } };
+        TopologyStore.Export(guide with { Members = [member, .. guide.Members.Skip(1)] }, File1, withSchema: false, replace: false);
 
         Assert.Equal(isPath ? _folder[text] : text, TopologyStore.Load(File1).Members[0].SshTarget!.ConfigFile);
     }

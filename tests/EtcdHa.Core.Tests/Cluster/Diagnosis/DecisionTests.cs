@@ -141,9 +141,9 @@ public sealed class DecisionTests(ITestOutputHelper output)
             state.Workstation == Workstation.OldClusterId && 2 * reachable.Count(i => state.Hosts[i] is { Data: Data.Own, Pod: Pod.Running }) > all.Length,
             "rule 2: a topology from before a restore is applied", all, Install, Operate, Stop, RepairMember, UninstallCluster);
         Refuses(
-            state.Live == state.Expected && reachable.Any(i => state.IsHeld(i) && state.Serves(i)) && reachable.Any(i => !state.IsHeld(i) && state.Serves(i)),
+            state.Live == state.Expected && reachable.Any(i => state.IsHeld(i) && state.IsServing(i)) && reachable.Any(i => !state.IsHeld(i) && state.IsServing(i)),
             "rule 3: another command finishes an upgrade", all, Install, AddMember, RotateCa);
-        foreach (int i in all.Where(i => state.Live == state.Expected && state.Serves(i)))
+        foreach (int i in all.Where(i => state.Live == state.Expected && state.IsServing(i)))
         {
             bool isAllowed = QuorumRule.Decide(new(EtcdQuorumAction.Stop, facts.Topology.Members[i]), facts.View, TimeSpan.Zero).IsAllowed;
             Assert.True(!isAllowed || state.With([i], h => h with { Pod = Pod.Stopped }).Live is not null, "rule 4: a stop takes away the quorum");

@@ -167,7 +167,7 @@ public sealed class FindingTests
     {
         const string Name = KubeadmCertificates.ApiServerClientName;
         DateTimeOffset issued = ModelFacts.Now.AddDays(days - 100);
-        PlacedCertificate old = new(Make.Leaf(Make.Authority(), Make.Profile(Name, Healthy.Topology.Members[2]), issued, TimeSpan.FromDays(100)).Pem, issued);
+        PlacedCertificate old = new(Make.Leaf(Make.Ca(), Make.Profile(Name, Healthy.Topology.Members[2]), issued, TimeSpan.FromDays(100)).Pem, issued);
 
         EtcdFinding finding = Problem(WithLastHost(Healthy, h => h with { Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates) { [Name] = old } }), state);
 
@@ -262,7 +262,7 @@ public sealed class FindingTests
     [Fact]
     public void A_member_whose_host_has_another_CA_gets_the_CA_before_it_is_repaired()
     {
-        PlacedCertificate other = new(Make.Authority().Pem, Make.Now);
+        PlacedCertificate other = new(Make.Ca().Pem, Make.Now);
         ClusterFacts facts = WithLastHost(
             ModelFacts.Of(new([Up, Up, Wiped])),
             host => host with { Certificates = new Dictionary<string, PlacedCertificate> { [KubeadmCertificates.CaName] = other } });
@@ -389,7 +389,7 @@ public sealed class FindingTests
             Etcd = h.Etcd with { Manifest = null, DataIds = null, Own = [h.Etcd.Own[0] with { HoldsData = false, HoldsOtherData = true }] },
             Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates)
             {
-                [KubeadmCertificates.ServerName] = new(Make.Leaf(Make.Authority(), Make.Profile(KubeadmCertificates.ServerName, h.Member), issued, TimeSpan.FromDays(1)).Pem, issued),
+                [KubeadmCertificates.ServerName] = new(Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.ServerName, h.Member), issued, TimeSpan.FromDays(1)).Pem, issued),
             },
         });
 

@@ -109,7 +109,7 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
         }
     }
 
-    public bool IsHealthy => Live == Expected && Indexes.All(i => Serves(i) && Hosts[i].IsReachable);
+    public bool IsHealthy => Live == Expected && Indexes.All(i => IsServing(i) && Hosts[i].IsReachable);
 
     public IEnumerable<int> Indexes => Enumerable.Range(0, Hosts.Length);
 
@@ -132,7 +132,7 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
     public bool IsRejected(int index) => Hosts[index] is { Role: Role.Removed, Data: Data.Own, Pod: Pod.Running or Pod.Exited }
         && Hosts.Any(h => h is { Role: Role.Voter, Data: Data.Own, Pod: Pod.Running });
 
-    public bool Serves(int index) => Live is { } live && Votes(live, index);
+    public bool IsServing(int index) => Live is { } live && Votes(live, index);
 
     public bool IsHeld(int index)
         => (Unfinished == Unfinished.UpgradeHoldsFirst && index == 0) || (Unfinished == Unfinished.UpgradeHoldsLast && index == Hosts.Length - 1);

@@ -23,8 +23,8 @@ internal static class ModelFacts
     private const string Peer = KubeadmCertificates.PeerName;
 
     private static readonly EtcdMember[] Members = [.. Enumerable.Range(0, 5).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
-    private static readonly PemWithKey Ca = Make.Authority(), OtherCa = Make.Authority();
-    private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now), BothCas = new(Ca.Pem + Make.Authority().Pem, Make.Now);
+    private static readonly PemWithKey Ca = Make.Ca(), OtherCa = Make.Ca();
+    private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now), BothCas = new(Ca.Pem + Make.Ca().Pem, Make.Now);
     private static readonly Dictionary<(string, string), PlacedCertificate> Leaves = Issue(Ca, Make.Now);
     private static readonly Dictionary<(string, string), PlacedCertificate> OldLeaves = Issue(Ca, Make.Now.AddHours(-1));
     private static readonly Dictionary<(string, string), PlacedCertificate> ForeignLeaves = Issue(OtherCa, Make.Now);
@@ -167,7 +167,7 @@ internal static class ModelFacts
     {
         Data? live = model.Live;
         string? clusterId = live is null ? null : TopologyOf(model.Hosts.Length, live.Value).ClusterId;
-        string leader = $"{model.Indexes.FirstOrDefault(model.Serves) + 1}";
+        string leader = $"{model.Indexes.FirstOrDefault(model.IsServing) + 1}";
         return new()
         {
             Hosts = new Dictionary<string, HostEtcd>(),
@@ -185,12 +185,12 @@ internal static class ModelFacts
         {
             ModelHost host = model.Hosts[i];
             string id = $"{i + 1}";
-            bool serves = model.Serves(i);
+            bool isServing = model.IsServing(i);
             bool answers = model.Runs(i) && host.Data is Data.Own or Data.Older;
             bool isLearner = model.RoleIn(live ?? host.Data, i) == Role.Learner && (live is not null || answers);
             bool follows = answers && host.Data == live;
             bool isKnownToBeStopped = host.IsReachable && !model.Runs(i);
-            (EtcdServingState state, string reason) = (serves, answers, isKnownToBeStopped) switch
+            (EtcdServingState state, string reason) = (isServing, answers, isKnownToBeStopped) switch
             {
                 (true, _, _) => (EtcdServingState.Serving, ""),
                 (_, true, _) => (EtcdServingState.NotServing, "no leader"),
@@ -205,12 +205,12 @@ internal static class ModelFacts
                 Member = Members[i],
                 PeerUrls = live is null ? [] : [$"https://{Members[i].Address}:2380"],
                 IsLearner = isLearner,
-                IsLeader = serves && id == leader,
+                IsLeader = isServing && id == leader,
                 ServingState = state,
                 Reason = reason,
                 Health = !answers ? health : health with
                 {
-                    HasQuorum = serves,
+                    HasQuorum = isServing,
                     MemberId = id,
                     ClusterId = TopologyOf(model.Hosts.Length, host.Data).ClusterId,
                     LeaderId = follows ? leader : null,

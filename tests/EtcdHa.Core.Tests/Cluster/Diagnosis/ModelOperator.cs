@@ -132,7 +132,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         RequireMemberChange(new RepairMemberRequest(before, after), member, action);
         Require(model.Hosts[member].IsUsable || action.Parameters.ContainsKey("Address"), "the host is unusable");
         Require(
-            model.Indexes.All(i => i == member || model.Serves(i)) || (model.Hosts[member].Role == Role.Learner && model.Runs(member)),
+            model.Indexes.All(i => i == member || model.IsServing(i)) || (model.Hosts[member].Role == Role.Learner && model.Runs(member)),
             "etcd adds no member while another voter is down");
         return Changed(model.With([member], _ => ModelHost.Healthy with { Data = model.Expected }), action);
     }
@@ -146,7 +146,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private void RequireMemberChange(ChangeRequest request, int member, EtcdAction action)
     {
         Submit(request, action);
-        Require(model.Live == model.Expected && !model.Serves(member), "there is no quorum, or the member is healthy");
+        Require(model.Live == model.Expected && !model.IsServing(member), "there is no quorum, or the member is healthy");
         Require(
             model.Live == Data.Own || model.Hosts[member] is not { Data: Data.Own, IsReachable: true } || action.Condition == EtcdActionCondition.DataIsUnwanted,
             "newer data is moved aside without a question");

@@ -25,7 +25,7 @@ public sealed class HealthProbeTests : IDisposable
         EtcdEndpointHealth row = await CheckAsync(probe, Cluster.Members[1]);
 
         Assert.Equal((Cluster.Members[1], Cluster), (row.Member, row.Topology));
-        Assert.Equal((new Uri("https://10.0.0.7:2379"), false), Assert.Single(client.Asked));
+        Assert.Equal((new Uri("https://10.0.0.7:2379"), false), Assert.Single(client.Queried));
     }
 
     // For example, a dead member advertises https://127.0.0.1:2379, where each host's own member answers.
@@ -53,7 +53,7 @@ public sealed class HealthProbeTests : IDisposable
         await CheckAsync(probe, Cluster.Members[1]);
 
         Assert.Equal(["10.0.0.6", "10.0.0.7"], connector.Targets.Select(t => t.HostName));
-        Assert.All(client.Asked, a => Assert.True(a.IsThroughSsh));
+        Assert.All(client.Queried, a => Assert.True(a.IsThroughSsh));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class HealthProbeTests : IDisposable
         Assert.All(rows, row => Assert.True(row.Healthy));
         Assert.All(rows, row => Assert.Equal("admin@10.0.0.99:2222", row.From));
         Assert.Equal(Cluster.Members, rows.Select(row => row.Member));
-        Assert.Equal(Cluster.Members.Select(m => new Uri($"https://{m.Address}:2379")), client.Asked.Select(a => a.Url).OrderBy(u => u.Host));
+        Assert.Equal(Cluster.Members.Select(m => new Uri($"https://{m.Address}:2379")), client.Queried.Select(a => a.Url).OrderBy(u => u.Host));
     }
 
     [Fact]
@@ -172,9 +172,9 @@ public sealed class HealthProbeTests : IDisposable
 
     private sealed class Client : IEtcdHealthClient
     {
-        private readonly List<(Uri Url, bool IsThroughSsh)> _asked = [];
+        private readonly List<(Uri Url, bool IsThroughSsh)> _queried = [];
 
-        public IReadOnlyList<(Uri Url, bool IsThroughSsh)> Asked => _asked;
+        public IReadOnlyList<(Uri Url, bool IsThroughSsh)> Queried => _queried;
 
         public TimeSpan? Timeout { get; private set; }
 
@@ -183,10 +183,10 @@ public sealed class HealthProbeTests : IDisposable
         public async Task<EtcdEndpointHealth> CheckAsync(
             EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
         {
-            lock (_asked)
+            lock (_queried)
             {
                 Timeout = commandTimeout;
-                _asked.Add((endpoint.ClientUrl, endpoint.Dial is not null));
+                _queried.Add((endpoint.ClientUrl, endpoint.Dial is not null));
             }
 
             EtcdEndpointHealth row = new() { Endpoint = endpoint.ToString(), Healthy = true, Took = TimeSpan.Zero, MemberId = MemberId };

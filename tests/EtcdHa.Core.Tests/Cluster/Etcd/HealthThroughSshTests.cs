@@ -35,12 +35,12 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
         using var cancel = new CancellationTokenSource();
         string[] before = Listening();
 
-        Task<EtcdEndpointHealth> question = AskAsync(transport, member.Address.Port, cancel.Token);
+        Task<EtcdEndpointHealth> check = CheckAsync(transport, member.Address.Port, cancel.Token);
         await requested.Task.WaitAsync(TimeSpan.FromSeconds(60), Token);
         string[] during = Listening();
         await cancel.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => question);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => check);
         Assert.NotEmpty(before);
         Assert.Equal(before, during);
     }
@@ -50,12 +50,12 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
     {
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
 
-        EtcdEndpointHealth row = await AskAsync(transport, 1, Token);
+        EtcdEndpointHealth row = await CheckAsync(transport, 1, Token);
 
         Wording.Mentions(row.Error, "127.0.0.1:1 ", $" {fixture.Sshd.Target()}: Connection refused.");
     }
 
-    private async Task<EtcdEndpointHealth> AskAsync(ISshTransport transport, int port, CancellationToken cancellationToken)
+    private async Task<EtcdEndpointHealth> CheckAsync(ISshTransport transport, int port, CancellationToken cancellationToken)
     {
         using EtcdClientCredentials credentials = _ca.Client();
         HealthProbe probe = new(

@@ -176,7 +176,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         // The second query is a linearizable read after the hashes. It makes a lagging member catch up.
         var health = new FakeHealth();
-        health.Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision);
+        health.Hash = (m, revision) => catchesUp && health.QueryCount > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision);
         ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }

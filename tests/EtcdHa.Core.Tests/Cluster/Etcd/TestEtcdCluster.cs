@@ -65,17 +65,17 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         var cluster = new TestEtcdCluster(ca, size, host) { _tlsVersion = tlsVersion };
         try
         {
-            int[] founders = [.. Enumerable.Range(0, size).Where(i => i != learner)];
-            foreach (int i in founders)
+            int[] initialMembers = [.. Enumerable.Range(0, size).Where(i => i != learner)];
+            foreach (int i in initialMembers)
             {
-                cluster.StartMember(i, quotaBytes, serverNotAfter, i == strayMember ? [i] : founders);
+                cluster.StartMember(i, quotaBytes, serverNotAfter, i == strayMember ? [i] : initialMembers);
             }
 
             if (learner is { } joins)
             {
-                await cluster.WaitAsync(rows => founders.All(i => rows[i].Healthy));
+                await cluster.WaitAsync(rows => initialMembers.All(i => rows[i].Healthy));
                 await cluster.EtcdctlAsync("member", "add", $"infra{joins}", "--learner", $"--peer-urls=https://{cluster.Addresses[joins]}:2380");
-                cluster.StartMember(joins, quotaBytes, serverNotAfter, [.. founders, joins], "existing");
+                cluster.StartMember(joins, quotaBytes, serverNotAfter, [.. initialMembers, joins], "existing");
             }
 
             if (serverNotAfter is null && strayMember is null)

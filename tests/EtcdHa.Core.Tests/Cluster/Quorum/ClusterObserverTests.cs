@@ -38,7 +38,7 @@ public sealed class ClusterObserverTests
             MemberId = memberId,
             ClusterId = clusterId,
         };
-        var health = new FakeHealth { Says = row => row.Member == other.Member ? other : row, Listed = other with { Member = null } };
+        var health = new FakeHealth { EditRow = row => row.Member == other.Member ? other : row, Listed = other with { Member = null } };
 
         ClusterView view = await new ClusterObserver(_topology, health, null, TimeProvider.System).ObserveAsync([], token);
 

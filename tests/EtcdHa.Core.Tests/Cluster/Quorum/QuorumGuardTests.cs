@@ -17,7 +17,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 [Integration]
 public sealed class QuorumGuardTests
 {
-    private const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
+    private const string CaPath = "/etc/kubernetes/pki/etcd/ca.crt";
 
     // A kubelet restart, as the quorum guard receives it.
     private static readonly StepChange KubeletRestart =
@@ -48,17 +48,17 @@ public sealed class QuorumGuardTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        cluster.Host.Write(Authority, "damaged");
-        var health = new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" || cluster.Host.Read(Authority) == "damaged" };
+        cluster.Host.Write(CaPath, "damaged");
+        var health = new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" || cluster.Host.Read(CaPath) == "damaged" };
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
-        var observer = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.Site(cluster.Topology));
-        var step = new FileStep(Authority, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki") { Effect = StepEffect.ReplacesCa };
+        var observer = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.FirstMember(cluster.Topology));
+        var step = new FileStep(CaPath, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki") { Effect = StepEffect.ReplacesCa };
         HostState state = await session.ObserveAsync([step], Token);
 
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(
             () => FilePlacement.PlaceAsync(session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, observer), Token));
 
-        Assert.Equal(("MemberRestartTimeout", "right"), (error.ErrorId, cluster.Host.Read(Authority)));
+        Assert.Equal(("MemberRestartTimeout", "right"), (error.ErrorId, cluster.Host.Read(CaPath)));
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class QuorumGuardTests
                 term += terms;
                 return usurper ?? to;
             },
-            Says = row => row with { RaftTerm = term },
+            EditRow = row => row with { RaftTerm = term },
             IsHealthy = (_, member) => term == 1 || member.Name != falls,
         };
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
@@ -100,7 +100,7 @@ public sealed class QuorumGuardTests
         string desired = cluster.Host.Read(MemberSteps.ManifestPath);
         cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + desired.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
-        var observer = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.Site(cluster.Topology));
+        var observer = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.FirstMember(cluster.Topology));
         IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, desired, new(default));
         HostState state = await session.ObserveAsync(steps, Token);
 
@@ -135,7 +135,7 @@ public sealed class QuorumGuardTests
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", "3.5.32-0")]
     [InlineData("3.5.16-0", "detected custom v2 content in WAL records", "3.5.33-0")]
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", null, "v2-deprecation=write-only-skip-check")]
-    public async Task Custom_v2_store_content_blocks_the_upgrade_of_a_member_unless_the_check_is_skipped(string now, string said, string? tool, params string[] arguments)
+    public async Task Custom_v2_store_content_blocks_the_upgrade_of_a_member_unless_the_check_is_skipped(string now, string toolError, string? tool, params string[] arguments)
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -146,7 +146,7 @@ public sealed class QuorumGuardTests
         cluster.Host.Write(MemberSteps.ManifestPath, old, "600");
         cluster.Host.Write(MemberSteps.StoppedManifestPath, "stale", "600");
         string seen = cluster.Host.Root + "/seen";
-        cluster.Host.Install("podman", $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; echo 'Error: {said}' >&2; exit 1 ;; esac");
+        cluster.Host.Install("podman", $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; echo 'Error: {toolError}' >&2; exit 1 ;; esac");
         QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }, checksV2Store: true);
         var step = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(desired), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
@@ -195,16 +195,16 @@ public sealed class QuorumGuardTests
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth { Leader = "infra2" };
         QuorumGuard quorumGuard = Guard(cluster, hosts, health, steady: TimeSpan.FromSeconds(3), clock: new HealthQueryClock(health));
-        List<(string Member, long At)> disturbed = [];
+        List<(string Member, long At)> disrupted = [];
 
         await RollAsync(quorumGuard, cluster, member => DisruptAsync(quorumGuard, member, () =>
         {
-            disturbed.Add((member.Name, health.Questions));
+            disrupted.Add((member.Name, health.QueryCount));
             return Task.CompletedTask;
         }));
 
-        Assert.Equal(["infra0", "infra1", "infra2"], disturbed.Select(d => d.Member));
-        Assert.InRange(disturbed[1].At - disturbed[0].At, 4, long.MaxValue);
+        Assert.Equal(["infra0", "infra1", "infra2"], disrupted.Select(d => d.Member));
+        Assert.InRange(disrupted[1].At - disrupted[0].At, 4, long.MaxValue);
     }
 
     [Fact]
@@ -212,7 +212,7 @@ public sealed class QuorumGuardTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { IsHealthy = (question, _) => question > 0 });
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { IsHealthy = (query, _) => query > 0 });
         int now = 0;
         int most = 0;
         int all = 0;
@@ -261,12 +261,12 @@ public sealed class QuorumGuardTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        var health = new FakeHealth { Leader = "infra0", IsHealthy = (question, m) => m.Name != "infra2" || question is 2 or > 3 };
+        var health = new FakeHealth { Leader = "infra0", IsHealthy = (query, m) => m.Name != "infra2" || query is 2 or > 3 };
 
         await Guard(cluster, hosts, health, clock: new HealthQueryClock(health), healthTimeout: TimeSpan.FromSeconds(3))
             .WaitUntilSafeToStopAsync([cluster.Member], Token);
 
-        Assert.Equal(("infra1", 5), (health.Leader, health.Questions));
+        Assert.Equal(("infra1", 5), (health.Leader, health.QueryCount));
     }
 
     [Fact]
@@ -326,7 +326,7 @@ public sealed class QuorumGuardTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        var health = new FakeHealth { Care = (_, _) => Task.Delay(100, Token) };
+        var health = new FakeHealth { Maintenance = (_, _) => Task.Delay(100, Token) };
         cluster["infra1"].Unit(active: "activating"); // its backup, too
 
         (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, health);
@@ -401,8 +401,8 @@ public sealed class QuorumGuardTests
         return new QuorumGuard(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);
     }
 
-    private static Task RollAsync(QuorumGuard quorumGuard, TestCluster cluster, Func<EtcdMember, Task> disturb) => quorumGuard.RollAsync(
-        cluster.Topology.Members, (member, _) => disturb(member), (member, error) => Assert.Fail($"{member}: {error}"), (_, _) => Assert.Fail("skipped"), Token);
+    private static Task RollAsync(QuorumGuard quorumGuard, TestCluster cluster, Func<EtcdMember, Task> disrupt) => quorumGuard.RollAsync(
+        cluster.Topology.Members, (member, _) => disrupt(member), (member, error) => Assert.Fail($"{member}: {error}"), (_, _) => Assert.Fail("skipped"), Token);
 
     private static async Task DisruptAsync(QuorumGuard quorumGuard, EtcdMember member, Func<Task> work)
     {

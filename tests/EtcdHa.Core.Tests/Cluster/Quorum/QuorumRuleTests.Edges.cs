@@ -78,7 +78,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = WithLearners(members) with
         {
-            Hosts = hosts.Index().Where(h => h.Item != '?').ToDictionary(h => $"infra{h.Index}", h => Fit with { Manifest = h.Item == '+' ? "" : null }),
+            Hosts = hosts.Index().Where(h => h.Item != '?').ToDictionary(h => $"infra{h.Index}", h => HealthyHost with { Manifest = h.Item == '+' ? "" : null }),
         };
 
         Assert.Equal((isNothingRunning, tooFewRun), (Decide(view, Restart).Reason == ClusterNotRunning, view.TooFewRun));
@@ -87,11 +87,11 @@ public sealed partial class QuorumRuleTests
     [Fact]
     public void The_state_of_a_host_matters_only_for_actions_that_stop_its_member()
     {
-        ClusterView view = On(View("SSS"), Fit with { IsKubeletRunning = false });
+        ClusterView view = On(View("SSS"), HealthyHost with { IsKubeletRunning = false });
         HostEtcd running = HostWith("");
         ClusterView five = View("SSSSS") with
         {
-            Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = Fit, ["infra1"] = Fit with { IsKubeletRunning = false } },
+            Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = HealthyHost, ["infra1"] = HealthyHost with { IsKubeletRunning = false } },
         };
 
         Assert.Equal(EnoughHealthyMembers, Decide(view, Remove).Reason);
@@ -184,7 +184,7 @@ public sealed partial class QuorumRuleTests
             View("NSS"), (m, i) => m with { Health = i == 0 ? null : Health() with { Version = "3.6.11", StorageVersion = i == 1 ? "3.6.0" : null } });
         EtcdTopology topology = view.Quorum.Topology with { ImageTag = "3.5.32-0" };
 
-        Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), Fit, view));
+        Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), HealthyHost, view));
     }
 
     private static EtcdEndpointHealth Health() => new() { Endpoint = "", Healthy = true, Took = default };

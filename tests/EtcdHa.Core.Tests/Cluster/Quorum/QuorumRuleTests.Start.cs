@@ -96,7 +96,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = WithPeerUrls(View(members));
 
-        Assert.Equal(expected, Changes(Fit with { Manifest = Manifest(now) }, then, view));
+        Assert.Equal(expected, Changes(HealthyHost with { Manifest = Manifest(now) }, then, view));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = WithPeerUrls(View("SSS"));
         ClusterView unlisted = view with { Quorum = view.Quorum with { IsMemberListKnown = false } };
-        HostEtcd own = Fit with { Manifest = Manifest("infra0>old") }, other = own with { Data = new(EtcdDataOwner.Unknown, "") };
+        HostEtcd own = HealthyHost with { Manifest = Manifest("infra0>old") }, other = own with { Data = new(EtcdDataOwner.Unknown, "") };
 
         Assert.Equal("", Changes(own, "", null));
         Assert.Equal("name initial-cluster", Changes(other, "", null));
@@ -154,7 +154,7 @@ public sealed partial class QuorumRuleTests
         string manifest = Manifest($"--data-dir=/var/lib/etcd>--data-dir={directory}{flags}");
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
         EtcdProcess etcd = new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], [])) { HoldsOtherData = words.Contains("replaced") };
-        return Fit with
+        return HealthyHost with
         {
             Own = [etcd],
             Manifest = words.Contains("stopped") ? null : manifest,

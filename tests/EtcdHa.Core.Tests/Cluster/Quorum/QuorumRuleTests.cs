@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 /// <summary>The quorum arithmetic: a disruption is allowed only if enough other members are known to be healthy.</summary>
 public sealed partial class QuorumRuleTests
 {
-    private static readonly HostEtcd Fit = new([], [], IsKubeletRunning: true, "", new DataOwnership(EtcdDataOwner.ThisMember, ""));
+    private static readonly HostEtcd HealthyHost = new([], [], IsKubeletRunning: true, "", new DataOwnership(EtcdDataOwner.ThisMember, ""));
 
     // S is healthy, N is not, and ? could not be queried. The action targets the first members.
     public static TheoryData<string, EtcdQuorumAction, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
@@ -108,7 +108,7 @@ public sealed partial class QuorumRuleTests
         Assert.Equal((Allow, QuorumAlreadyLost), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(30) }));
 
         // If etcd runs on only one of three hosts, the loss is not caused by an election, so the wait is shorter.
-        HostEtcd off = Fit with { Manifest = null };
+        HostEtcd off = HealthyHost with { Manifest = null };
         ClusterView gone = View("NNN") with { Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off }, LostFor = TimeSpan.FromSeconds(4) };
         Assert.Equal((Wait, NotStable), Verdict(gone));
         Assert.Equal((Allow, QuorumAlreadyLost), Verdict(gone with { LostFor = TimeSpan.FromSeconds(5) }));
@@ -140,9 +140,9 @@ public sealed partial class QuorumRuleTests
         ClusterView view = View("SSS");
         EtcdProcess etcd = EtcdProcess.Read(new("infra0", "etcd|10|100||yes|94B|etcd\u001f--name\u001finfra0\u001e\u001e\n"))[0];
 
-        Assert.Equal((Wait, KubeletDown), Verdict(On(view, Fit with { IsKubeletRunning = false })));
-        Assert.Equal((Wait, MultipleEtcdProcesses), Verdict(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] })));
-        Assert.Contains("infra0 (process 10,", Decide(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text, StringComparison.Ordinal);
+        Assert.Equal((Wait, KubeletDown), Verdict(On(view, HealthyHost with { IsKubeletRunning = false })));
+        Assert.Equal((Wait, MultipleEtcdProcesses), Verdict(On(view, HealthyHost with { All = [etcd, etcd with { Id = 11 }] })));
+        Assert.Contains("infra0 (process 10,", Decide(On(view, HealthyHost with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -185,13 +185,13 @@ public sealed partial class QuorumRuleTests
         view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Zip(health, (m, h) => m with { Health = h })] } };
         EtcdTopology topology = view.Quorum.Topology with { ImageTag = desired + "-0" };
 
-        EtcdHostException? refusal = RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), Fit, view);
+        EtcdHostException? refusal = RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), HealthyHost, view);
 
         Assert.Equal(reported is null, refusal is null);
         Assert.Contains(reported ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
 
         // A member may always restart with its current image.
-        HostEtcd same = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
+        HostEtcd same = HealthyHost with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
         Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology with { ExtraArgs = [new("snapshot-count", "9")] }, topology.Members[0]), same, view));
     }
 
@@ -206,7 +206,7 @@ public sealed partial class QuorumRuleTests
         EtcdMember member = view.Quorum.Topology.Members[0];
         string manifest = EtcdManifest.Write(view.Quorum.Topology, member);
 
-        EtcdHostException? refusal = RestartRule.Refusal("h", member, manifest.Replace(now, then, StringComparison.Ordinal), Fit with { Manifest = manifest }, view);
+        EtcdHostException? refusal = RestartRule.Refusal("h", member, manifest.Replace(now, then, StringComparison.Ordinal), HealthyHost with { Manifest = manifest }, view);
 
         Assert.Equal("MemberIdentityConflict", refusal?.ErrorId);
         Assert.Contains(reported, refusal!.Message, StringComparison.Ordinal);
@@ -218,7 +218,7 @@ public sealed partial class QuorumRuleTests
         ClusterView view = View("SSS");
         EtcdTopology topology = view.Quorum.Topology;
         view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { PeerUrls = [m.Member!.PeerUrl(topology)] })] } };
-        HostEtcd host = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
+        HostEtcd host = HealthyHost with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
         EtcdHostException? Refusal(string name)
             => RestartRule.Refusal("h", topology.Members[0], host.Manifest!.Replace("infra0", name, StringComparison.Ordinal), host, view);
 
@@ -247,7 +247,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("NNN", false)]
     public void A_member_is_stopped_before_its_removal_only_if_the_others_are_a_quorum_of_the_old_size(string members, bool expected)
     {
-        ClusterView view = On(View(members), Fit with { DataIds = new WalMetadata(0, 1) }) with { StableFor = TimeSpan.Zero };
+        ClusterView view = On(View(members), HealthyHost with { DataIds = new WalMetadata(0, 1) }) with { StableFor = TimeSpan.Zero };
 
         Assert.Equal(expected, QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
     }
@@ -256,8 +256,8 @@ public sealed partial class QuorumRuleTests
     public void A_member_is_not_stopped_before_its_removal_unless_its_own_host_can_stop_it_and_start_it_again()
     {
         ClusterView view = View("SSS");
-        HostEtcd own = Fit with { DataIds = new WalMetadata(0, 1) };
-        HostEtcd[] others = [Fit, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }, own with { MissingMount = new("/var/lib/etcd", "/etc/fstab") }];
+        HostEtcd own = HealthyHost with { DataIds = new WalMetadata(0, 1) };
+        HostEtcd[] others = [HealthyHost, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }, own with { MissingMount = new("/var/lib/etcd", "/etc/fstab") }];
 
         Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
         Assert.All(others, host => Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], On(view, host))));

@@ -483,7 +483,7 @@ public sealed partial class SafetyRulesTests
         return host with { Operations = [record] };
     }
 
-    private static PlacedCertificate OtherCa() => new(Make.Authority().Pem, Make.Now);
+    private static PlacedCertificate OtherCa() => new(Make.Ca().Pem, Make.Now);
 
     private static InspectedHost WithCa(InspectedHost host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.CaName, ca);
 

@@ -19,7 +19,7 @@ public sealed partial class SafetyRulesTests
     private const ulong ClusterId = 0xC;
     private const string Peer = KubeadmCertificates.PeerName;
 
-    private static readonly PemWithKey Ca = Make.Authority();
+    private static readonly PemWithKey Ca = Make.Ca();
     private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now);
     private static readonly EtcdTopology Three = Cluster(3);
     private static readonly EtcdBackupScheduleSettings Encrypted = new() { Copy = new() { Command = "rclone", EncryptionCertificate = "certificate" } };

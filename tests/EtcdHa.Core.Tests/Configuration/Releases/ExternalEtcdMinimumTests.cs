@@ -35,7 +35,7 @@ public sealed class ExternalEtcdMinimumTests
     [Fact]
     public void Every_kubeadm_accepts_the_etcd_that_it_installs() => Assert.All(
         KubernetesReleases.All.SelectMany(r => Enumerable.Range(0, r.CheckedPatch + 1), (r, patch) => $"v{r}.{patch}"),
-        version => Assert.Null(ExternalEtcdMinimum.Warning(Samples.Page(version), version)));
+        version => Assert.Null(ExternalEtcdMinimum.Warning(Samples.Guide(version), version)));
 
-    private static string? Warning(string tag, string kubeadm) => ExternalEtcdMinimum.Warning(Samples.Page() with { ImageTag = tag }, kubeadm);
+    private static string? Warning(string tag, string kubeadm) => ExternalEtcdMinimum.Warning(Samples.Guide() with { ImageTag = tag }, kubeadm);
 }

@@ -47,7 +47,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.36.3", Registry, "3.6.8-0")]
     [InlineData("v1.37.1", Registry, "3.7.0-0")]
     public void The_default_image_matches_that_of_the_kubeadm_patch_release(string version, string repository, string tag) =>
-        Assert.Equal($"{repository}/etcd:{tag}", EtcdImage.For(Samples.Page(version)));
+        Assert.Equal($"{repository}/etcd:{tag}", EtcdImage.For(Samples.Guide(version)));
 
     [Theory]
     [InlineData("v1.13.12", "")]
@@ -64,7 +64,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.36.3", "listen-metrics-urls " + Current)]
     public void The_default_flags_match_those_of_the_kubeadm_patch_release(string version, string flags)
     {
-        EtcdTopology topology = Samples.Page(version);
+        EtcdTopology topology = Samples.Guide(version);
         string[] expected = flags.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
         Assert.Equal(expected, VersionGate.FlagsOf(topology));
@@ -107,20 +107,20 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.34.0", "port: probe-port", true)]
     public void Manifest_fields_change_in_the_same_patch_release_as_in_kubeadm(string version, string text, bool holds)
     {
-        EtcdTopology topology = Samples.Page(version);
+        EtcdTopology topology = Samples.Guide(version);
 
         Assert.Equal(holds, EtcdManifest.Write(topology, topology.Members[0]).Contains(text, StringComparison.Ordinal));
     }
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
-    public void The_default_etcd_of_every_patch_release_passes_the_version_gate(string version) => VersionGate.Check(Samples.Page(version), []);
+    public void The_default_etcd_of_every_patch_release_passes_the_version_gate(string version) => VersionGate.Check(Samples.Guide(version), []);
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
     public void The_default_etcd_of_every_patch_release_supports_all_flags_of_its_manifest(string version)
     {
-        EtcdTopology topology = Samples.Page(version);
+        EtcdTopology topology = Samples.Guide(version);
         Version etcd = EtcdImage.VersionOf(EtcdImage.TagOf(topology))!;
 
         Assert.All(
@@ -134,7 +134,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("1.36.3")]
     public void The_images_of_a_version_match_the_kubeadm_image_list(string version) => Assert.Equal(
         Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries),
-        KubeadmImages.All(Samples.Page("v" + version)).Select(i => i.Image));
+        KubeadmImages.All(Samples.Guide("v" + version)).Select(i => i.Image));
 
     // The golden cases k8s-prev-minor cover the releases that conda-forge serves.
     [Theory]
@@ -152,7 +152,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("1.37.1")]
     public void The_images_for_an_external_etcd_match_the_kubeadm_image_list(string version) => Assert.Equal(
         Golden.Text($"kubeadm-{version}/images-list-external.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries),
-        KubeadmImages.All(Samples.Page("v" + version)).Where(i => !KubeadmImages.IsEtcd(i)).Select(i => i.Image));
+        KubeadmImages.All(Samples.Guide("v" + version)).Where(i => !KubeadmImages.IsEtcd(i)).Select(i => i.Image));
 
     [Theory]
     [InlineData("v1.13.0", "kube-proxy:v1.13.0 pause:3.1 etcd:3.2.24 coredns:1.2.6")]
@@ -161,7 +161,7 @@ public sealed class KubernetesReleasesTests
     [InlineData("v1.29.0", "kube-proxy:v1.29.0 coredns:v1.11.1 pause:3.9 etcd:3.5.10-0")]
     public void Images_in_a_mirror_have_no_nested_paths(string version, string last) => Assert.Equal(
         last.Split(' ').Select(i => "mirror.example.com/k8s/" + i),
-        KubeadmImages.All(Samples.Page(version), "mirror.example.com/k8s").Skip(3).Select(i => i.Image));
+        KubeadmImages.All(Samples.Guide(version), "mirror.example.com/k8s").Skip(3).Select(i => i.Image));
 
     private static string[] Flags(string manifest) =>
         [.. manifest.Split('\n').Where(l => l.StartsWith("    - --", StringComparison.Ordinal)).Select(l => l["    - --".Length..].Split('=')[0])];

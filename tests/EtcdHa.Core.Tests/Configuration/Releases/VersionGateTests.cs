@@ -18,7 +18,7 @@ public sealed class VersionGateTests
     [InlineData("v1.15.12", "3.6.8-0", "shell", "v1.16.15 3.6.8-0")]
     public void Incompatible_Kubernetes_and_etcd_versions_are_refused_with_the_reason_and_an_alternative(string version, string tag, string reason, string nearest)
     {
-        EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag });
+        EtcdTopologyException refusal = Refusal(Samples.Guide(version) with { ImageTag = tag });
 
         Assert.Equal("ImageTagIncompatible", refusal.ErrorId);
         Assert.Contains($"'{tag}'", refusal.Message, StringComparison.Ordinal);
@@ -37,12 +37,12 @@ public sealed class VersionGateTests
     [InlineData("v1.35.6", "3.6.0-0")]
     [InlineData("v1.36.3", "3.7.0")]
     [InlineData("v1.16.15", "3.6.8-0")]
-    public void Compatible_Kubernetes_and_etcd_versions_are_accepted(string version, string tag) => VersionGate.Check(Samples.Page(version) with { ImageTag = tag }, []);
+    public void Compatible_Kubernetes_and_etcd_versions_are_accepted(string version, string tag) => VersionGate.Check(Samples.Guide(version) with { ImageTag = tag }, []);
 
     [Fact]
     public void A_manifest_can_still_be_generated_for_incompatible_versions()
     {
-        EtcdTopology topology = Samples.Page() with { ImageTag = "3.5.99-custom" };
+        EtcdTopology topology = Samples.Guide() with { ImageTag = "3.5.99-custom" };
 
         Assert.Contains("/etcd:3.5.99-custom\n", EtcdManifest.Write(topology, topology.Members[0]), StringComparison.Ordinal);
         Assert.Equal("ImageTagIncompatible", Refusal(topology).ErrorId);
@@ -58,7 +58,7 @@ public sealed class VersionGateTests
     [InlineData("v1.36.3", null, "next-cluster-version-compatible", "3.6.8")]
     public void An_extra_argument_that_this_etcd_does_not_support_is_refused(string version, string? tag, string flag, string etcd)
     {
-        EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(flag, "x")] });
+        EtcdTopologyException refusal = Refusal(Samples.Guide(version) with { ImageTag = tag, ExtraArgs = [new(flag, "x")] });
 
         Assert.Equal("ExtraArgUnsupported", refusal.ErrorId);
         Assert.Contains($"etcd {etcd} ", refusal.Message, StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class VersionGateTests
     [InlineData("v1.31.14", "tls-min-version")]
     [InlineData("v1.13.0", "quota-backend-bytes")]
     public void An_extra_argument_that_this_etcd_supports_is_accepted(string version, string flag) =>
-        Assert.DoesNotContain(Warnings(Samples.Page(version) with { ExtraArgs = [new(flag, "x")] }), w => w.Contains(flag, StringComparison.Ordinal));
+        Assert.DoesNotContain(Warnings(Samples.Guide(version) with { ExtraArgs = [new(flag, "x")] }), w => w.Contains(flag, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("v1.36.3", null, "experimental-initial-corrupt-check", "false", "experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck")]
@@ -83,7 +83,7 @@ public sealed class VersionGateTests
     [InlineData("v1.33.13", "3.6.8-0", "feature-gates", "InitialCorruptCheck=false", "experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck")]
     public void A_setting_given_under_both_its_old_and_new_name_is_refused(string version, string? tag, string name, string value, string old, string renamed)
     {
-        EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(name, value)] });
+        EtcdTopologyException refusal = Refusal(Samples.Guide(version) with { ImageTag = tag, ExtraArgs = [new(name, value)] });
 
         Assert.Equal("ExtraArgAliasConflict", refusal.ErrorId);
         Assert.Contains($"--{old} ", refusal.Message, StringComparison.Ordinal);
@@ -97,11 +97,11 @@ public sealed class VersionGateTests
     [InlineData("v1.33.13", "experimental-initial-corrupt-check", "false")]
     [InlineData("v1.36.3", "experimental-corrupt-check-time", "1h")]
     public void A_setting_given_under_one_name_is_accepted(string version, string name, string value) =>
-        VersionGate.Check(Samples.Page(version) with { ExtraArgs = [new(name, value)] }, []);
+        VersionGate.Check(Samples.Guide(version) with { ExtraArgs = [new(name, value)] }, []);
 
     [Fact]
     public void An_unknown_extra_argument_causes_a_warning() =>
-        Wording.Approve(Warnings(Samples.Page() with { ExtraArgs = [new("quota-backend-byte", "1")] }));
+        Wording.Approve(Warnings(Samples.Guide() with { ExtraArgs = [new("quota-backend-byte", "1")] }));
 
     [Theory]
     [InlineData("latest")]
@@ -109,7 +109,7 @@ public sealed class VersionGateTests
     [InlineData("3.6")]
     [InlineData("3.1.12")]
     public void A_tag_without_a_known_version_causes_a_warning(string tag) =>
-        Assert.Contains($"'{tag}'", Assert.Single(Warnings(Samples.Page() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })), StringComparison.Ordinal);
+        Assert.Contains($"'{tag}'", Assert.Single(Warnings(Samples.Guide() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("v1.22.0", null)]
@@ -119,14 +119,14 @@ public sealed class VersionGateTests
     [InlineData("v1.13.0", null)]
     [InlineData("v1.33.13", "3.5.25-0")]
     public void An_etcd_version_with_a_known_advisory_causes_a_warning(string version, string? tag) =>
-        Wording.Approve(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
+        Wording.Approve(EtcdAdvisories.Of(Samples.Guide(version) with { ImageTag = tag }));
 
     [Theory]
     [InlineData("v1.36.3", "3.6.14-0")]
     [InlineData("v1.33.13", "3.5.33-0")]
     [InlineData("v1.21.14", "3.4.38-0")]
     public void An_etcd_version_without_an_advisory_causes_no_warning(string version, string? tag) =>
-        Assert.Empty(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
+        Assert.Empty(EtcdAdvisories.Of(Samples.Guide(version) with { ImageTag = tag }));
 
     [Theory]
     [InlineData("tls-min-version", "3.4.24", false)]
@@ -153,7 +153,7 @@ public sealed class VersionGateTests
     [Fact]
     public void A_custom_metrics_port_is_refused_if_etcd_has_no_metrics_listener()
     {
-        EtcdTopology topology = Samples.Page("v1.13.12") with { MetricsPort = 3381 };
+        EtcdTopology topology = Samples.Guide("v1.13.12") with { MetricsPort = 3381 };
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyRules.Validate(topology));
 

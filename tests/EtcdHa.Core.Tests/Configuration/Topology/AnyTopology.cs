@@ -121,7 +121,7 @@ internal static class AnyTopology
     private static Gen<string[]> SanLists => Gen.Elements(Sans).ListOf().Select(l => l.Take(5).ToArray());
 
     // Whole seconds. The CA's validity is at least that of the leaf.
-    private static Gen<(TimeSpan Leaf, TimeSpan Authority)> Validities =>
+    private static Gen<(TimeSpan Leaf, TimeSpan Ca)> Validities =>
         from leaf in Gen.Choose(1, int.MaxValue)
         from more in Gen.Choose(0, int.MaxValue)
         select (TimeSpan.FromSeconds(leaf), TimeSpan.FromSeconds((long)leaf + more));

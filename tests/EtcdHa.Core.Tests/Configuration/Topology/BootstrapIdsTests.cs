@@ -6,26 +6,26 @@ namespace EtcdHa.Core.Tests.Configuration.Topology;
 public sealed class BootstrapIdsTests
 {
     private static readonly EtcdTopology Cluster = Make.Topology() with { InitialClusterToken = "this-build" };
-    private static readonly string Founded = EtcdIds.Hex(EtcdIds.ClusterId(Cluster));
+    private static readonly string BootstrapId = EtcdIds.Hex(EtcdIds.ClusterId(Cluster));
 
     [Fact]
     public void A_matching_cluster_ID_is_accepted_regardless_of_the_member_IDs() =>
         // A member that was added by `member add` under the same name and address has an ID with a timestamp in its hash.
-        Assert.Equal(["", "", ""], Explain(Cluster, Founded, Founded, null));
+        Assert.Equal(["", "", ""], Explain(Cluster, BootstrapId, BootstrapId, null));
 
     [Fact]
     public void A_grown_cluster_is_accepted_with_the_ID_of_its_original_members()
     {
         EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
 
-        Assert.NotEqual(Founded, EtcdIds.Hex(EtcdIds.ClusterId(grown)));
-        Assert.All(Explain(grown, Founded, Founded, Founded, Founded, Founded), text => Assert.Empty(text));
+        Assert.NotEqual(BootstrapId, EtcdIds.Hex(EtcdIds.ClusterId(grown)));
+        Assert.All(Explain(grown, BootstrapId, BootstrapId, BootstrapId, BootstrapId, BootstrapId), text => Assert.Empty(text));
     }
 
     [Fact]
     public void Only_the_member_with_the_data_of_another_cluster_is_reported()
     {
-        IReadOnlyList<string> texts = Explain(Cluster, Founded, "b820765565247b8f", Founded);
+        IReadOnlyList<string> texts = Explain(Cluster, BootstrapId, "b820765565247b8f", BootstrapId);
 
         Assert.Equal(("", ""), (texts[0], texts[2]));
         Wording.Approve(texts[1]);
@@ -36,7 +36,7 @@ public sealed class BootstrapIdsTests
     {
         EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9")] };
 
-        IReadOnlyList<string> texts = Explain(grown, Founded, Founded, Founded, "a");
+        IReadOnlyList<string> texts = Explain(grown, BootstrapId, BootstrapId, BootstrapId, "a");
 
         Assert.Equal(["", "", ""], texts.Take(3));
         Wording.Approve(texts[3]);
@@ -64,13 +64,13 @@ public sealed class BootstrapIdsTests
     [InlineData("this-build", true)]
     [InlineData(null, false)]
     [InlineData("etcd-cluster", false)]
-    public void A_shrunk_cluster_is_recognized_by_its_member_IDs_only_if_it_has_a_custom_token(string? token, bool isProven)
+    public void A_shrunk_cluster_is_recognized_by_its_member_IDs_only_if_it_has_a_custom_token(string? token, bool isRecognized)
     {
         EtcdTopology five = Cluster with { InitialClusterToken = token, Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
         EtcdTopology three = five with { Members = Cluster.Members };
         RunningIds[] answers = [.. three.Members.Select(m => new RunningIds(m, EtcdIds.Hex(EtcdIds.ClusterId(five)), EtcdIds.Hex(EtcdIds.MemberId(five, m))))];
 
-        Assert.All(BootstrapIds.Explain(three, answers), text => Assert.Equal(isProven, text.Length == 0));
+        Assert.All(BootstrapIds.Explain(three, answers), text => Assert.Equal(isRecognized, text.Length == 0));
     }
 
     [Fact]

@@ -10,9 +10,9 @@ namespace EtcdHa.Core.Tests.Configuration.Topology;
 /// </summary>
 public sealed class DnsMemberTests
 {
-    private static readonly EtcdTopology Named = TopologyRules.Validate(Samples.Page() with
+    private static readonly EtcdTopology Named = TopologyRules.Validate(Samples.Guide() with
     {
-        Members = [.. Samples.Page().Members.Select(m => m with { DnsName = m.Name + ".example.com" })],
+        Members = [.. Samples.Guide().Members.Select(m => m with { DnsName = m.Name + ".example.com" })],
     }).Topology;
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class IdsAndUrlsTests
         string json = Golden.Text($"{golden}/member-list-json.txt").Split('\n')[0];
         using var list = JsonDocument.Parse(json);
         JsonElement[] members = [.. list.RootElement.GetProperty("members").EnumerateArray()];
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             Members = [.. members.Select(m => new EtcdMember(
                 m.GetProperty("name").GetString()!,
@@ -29,17 +29,17 @@ public sealed class IdsAndUrlsTests
     [Fact]
     public void The_cluster_ID_depends_on_the_token_but_not_on_the_member_order()
     {
-        EtcdTopology page = Samples.Page();
+        EtcdTopology guide = Samples.Guide();
 
-        Assert.NotEqual(EtcdIds.ClusterId(page), EtcdIds.ClusterId(page with { InitialClusterToken = "etcd-cluster-1" }));
-        Assert.Equal(EtcdIds.ClusterId(page), EtcdIds.ClusterId(page with { InitialClusterToken = EtcdIds.DefaultToken }));
-        Assert.Equal(EtcdIds.ClusterId(page), EtcdIds.ClusterId(page with { Members = [.. page.Members.Reverse()] }));
+        Assert.NotEqual(EtcdIds.ClusterId(guide), EtcdIds.ClusterId(guide with { InitialClusterToken = "etcd-cluster-1" }));
+        Assert.Equal(EtcdIds.ClusterId(guide), EtcdIds.ClusterId(guide with { InitialClusterToken = EtcdIds.DefaultToken }));
+        Assert.Equal(EtcdIds.ClusterId(guide), EtcdIds.ClusterId(guide with { Members = [.. guide.Members.Reverse()] }));
     }
 
     [Fact]
     public void A_member_port_overrides_the_topology_port_in_URLs()
     {
-        EtcdTopology topology = Samples.PageOnIPv6() with { ClientPort = 12379 };
+        EtcdTopology topology = Samples.GuideOnIPv6() with { ClientPort = 12379 };
         EtcdMember member = topology.Members[0] with { PeerPort = 12380 };
 
         Assert.Equal("https://[fd00:10::6]:12379", member.ClientUrl(topology));
@@ -57,13 +57,13 @@ public sealed class IdsAndUrlsTests
     [InlineData("v1.35.6", "registry.k8s.io/etcd:3.6.6-0")]
     [InlineData("v1.36.3", "registry.k8s.io/etcd:3.6.8-0")]
     public void The_default_image_matches_kubeadm_for_each_version(string version, string image) =>
-        Assert.Equal(image, EtcdImage.For(Samples.Page(version)));
+        Assert.Equal(image, EtcdImage.For(Samples.Guide(version)));
 
     [Theory]
     [InlineData("1.31.14")]
     [InlineData("1.36.3")]
     public void The_default_image_is_in_the_kubeadm_image_list(string version) =>
-        Assert.Contains(EtcdImage.For(Samples.Page(version)), Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n'));
+        Assert.Contains(EtcdImage.For(Samples.Guide(version)), Golden.Text($"kubeadm-{version}/images-list.txt").Split('\n'));
 
     [Theory]
     [InlineData("fd00:0:0:0:0:0:0:0", "fd00::")]
@@ -80,13 +80,13 @@ public sealed class IdsAndUrlsTests
         string token = InitialClusterToken.New(length => [.. Enumerable.Range(0, length).Select(i => (byte)(i + 240))]);
 
         Assert.Equal("etcd-cluster-f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff", token);
-        Assert.Empty(TopologyRules.Validate(Samples.Page() with { InitialClusterToken = token }).Warnings);
+        Assert.Empty(TopologyRules.Validate(Samples.Guide() with { InitialClusterToken = token }).Warnings);
     }
 
     [Fact]
     public void SANs_list_the_address_then_member_SANs_then_topology_SANs_without_duplicates()
     {
-        EtcdTopology topology = Samples.Page() with { ServerCertSans = ["etcd.example.com", "10.0.0.6"], PeerCertSans = ["p.example.com"] };
+        EtcdTopology topology = Samples.Guide() with { ServerCertSans = ["etcd.example.com", "10.0.0.6"], PeerCertSans = ["p.example.com"] };
         EtcdMember member = topology.Members[0] with { ServerCertSans = ["infra0.example.com"] };
 
         Assert.Equal(["10.0.0.6", "infra0.example.com", "etcd.example.com"], CertificateSans.Server(topology, member));

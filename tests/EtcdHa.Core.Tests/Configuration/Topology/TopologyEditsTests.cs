@@ -5,17 +5,17 @@ namespace EtcdHa.Core.Tests.Configuration.Topology;
 
 public sealed class TopologyEditsTests
 {
-    private static readonly EtcdTopology Wanted = Make.Topology(members: [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7")]);
+    private static readonly EtcdTopology Desired = Make.Topology(members: [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7")]);
 
     [Fact]
     public void Added_SANs_go_once_into_the_server_and_peer_SANs_of_the_selected_members()
     {
-        EtcdTopology more = Wanted.WithSans([Wanted.Members[1]], ["etcd.example.com", "10.9.0.7"]).WithSans([Wanted.Members[1]], ["10.9.0.7"]);
+        EtcdTopology more = Desired.WithSans([Desired.Members[1]], ["etcd.example.com", "10.9.0.7"]).WithSans([Desired.Members[1]], ["10.9.0.7"]);
 
-        Assert.Equal(Wanted.Members[0], more.Members[0]);
+        Assert.Equal(Desired.Members[0], more.Members[0]);
         Assert.Equal(["etcd.example.com", "10.9.0.7"], more.Members[1].ServerCertSans);
         Assert.Equal(["etcd.example.com", "10.9.0.7"], more.Members[1].PeerCertSans);
-        Assert.Equal("SanInvalid", Assert.Throws<EtcdTopologyException>(() => Wanted.WithSans(Wanted.Members, ["a b"])).ErrorId);
+        Assert.Equal("SanInvalid", Assert.Throws<EtcdTopologyException>(() => Desired.WithSans(Desired.Members, ["a b"])).ErrorId);
     }
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class TopologyEditsTests
     [InlineData("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.Rsa3072, false)]
     public void A_key_algorithm_without_a_matching_cipher_suite_is_refused(string suites, EtcdKeyAlgorithm algorithm, bool isAllowed)
     {
-        EtcdTopology limited = Wanted with { ExtraArgs = [new("cipher-suites", suites)] };
+        EtcdTopology limited = Desired with { ExtraArgs = [new("cipher-suites", suites)] };
         if (isAllowed)
         {
             Assert.Equal(algorithm, limited.WithKeyAlgorithm(algorithm).KeyAlgorithm);

@@ -60,7 +60,7 @@ public sealed class TopologyFileTests
     [Fact]
     public void Only_nondefault_values_are_written()
     {
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             InitialClusterToken = "etcd-cluster-1",
             IsTokenGenerated = true,
@@ -188,7 +188,7 @@ public sealed class TopologyFileTests
     {
         using var secret = new System.Security.SecureString();
         EtcdSshTarget jump = new("admin@bastion") { Password = secret, SudoPassword = secret, KeyPassphrase = secret };
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             Ssh = new EtcdSshSettings { JumpHost = [jump, new("inner") { IdentitiesOnly = true }] },
             Members = [new("infra0", "10.0.0.6") { SshTarget = new("ubuntu@10.0.0.6") { Password = secret } }],
@@ -240,8 +240,8 @@ public sealed class TopologyFileTests
     [Fact]
     public void The_API_version_is_written_only_if_it_is_not_the_default()
     {
-        EtcdTopology chosen = TopologyRules.Validate(Samples.Page("v1.20.2")).Topology;
-        EtcdTopology older = TopologyRules.Validate(Samples.Page() with { KubeadmApiVersion = "v1beta3" }).Topology;
+        EtcdTopology chosen = TopologyRules.Validate(Samples.Guide("v1.20.2")).Topology;
+        EtcdTopology older = TopologyRules.Validate(Samples.Guide() with { KubeadmApiVersion = "v1beta3" }).Topology;
 
         Assert.DoesNotContain("kubeadmApiVersion", TopologyFile.Write(chosen), StringComparison.Ordinal);
         Assert.Contains("kubeadmApiVersion: v1beta3\n", TopologyFile.Write(older), StringComparison.Ordinal);
@@ -257,7 +257,7 @@ public sealed class TopologyFileTests
     [InlineData("fieldRef: {fieldPath: ''}", "TopologyFileFieldMissing")]
     public void An_unsupported_or_invalid_valueFrom_source_is_refused(string source, string errorId)
     {
-        string yaml = TopologyFile.Write(Samples.Page()) + $"extraEnvs:\n- name: A\n  valueFrom:\n    {source}\n";
+        string yaml = TopologyFile.Write(Samples.Guide()) + $"extraEnvs:\n- name: A\n  valueFrom:\n    {source}\n";
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(yaml, "f"));
 

@@ -9,7 +9,7 @@ public sealed class TopologyRulesTests
     [Fact]
     public void The_kubeadm_guide_topology_with_a_token_is_valid_unchanged_and_without_warnings()
     {
-        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "etcd-cluster-1" };
+        EtcdTopology topology = Samples.Guide() with { InitialClusterToken = "etcd-cluster-1" };
 
         ValidatedTopology validated = TopologyRules.Validate(topology);
 
@@ -20,7 +20,7 @@ public sealed class TopologyRulesTests
     [Fact]
     public void Addresses_versions_and_paths_are_canonicalized()
     {
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             KubernetesVersion = "1.36.3",
             DataDirectory = "/var/lib/etcd/",
@@ -193,7 +193,7 @@ public sealed class TopologyRulesTests
     public void A_future_minor_version_with_an_image_tag_is_treated_like_the_newest_known_version()
     {
         Wording.Approve(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }));
-        EtcdTopology known = Samples.Page("v1.37.1") with { ImageTag = "3.7.0-0" };
+        EtcdTopology known = Samples.Guide("v1.37.1") with { ImageTag = "3.7.0-0" };
         Assert.Equal(EtcdManifest.Write(known, known.Members[0]), EtcdManifest.Write(known with { KubernetesVersion = "v1.99.0" }, known.Members[0]));
     }
 
@@ -223,7 +223,7 @@ public sealed class TopologyRulesTests
     [InlineData("v1.31.14", "v1beta4")]
     [InlineData("v1.36.3", "v1beta4")]
     public void The_API_version_defaults_to_the_newest_that_kubeadm_reads(string version, string api) =>
-        Assert.Equal(api, TopologyRules.Validate(Samples.Page(version)).Topology.KubeadmApiVersion);
+        Assert.Equal(api, TopologyRules.Validate(Samples.Guide(version)).Topology.KubeadmApiVersion);
 
     [Fact]
     public void A_setting_that_an_older_API_version_does_not_support_is_refused()
@@ -416,7 +416,7 @@ public sealed class TopologyRulesTests
     [InlineData("TLS1.3", 1)]
     public void Requiring_TLS_1_3_causes_a_warning(string version, int warnings)
     {
-        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "token" };
+        EtcdTopology topology = Samples.Guide() with { InitialClusterToken = "token" };
 
         Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraArgs = [new("tls-min-version", version)] }).Warnings.Count);
         Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraEnvs = [new("ETCD_TLS_MIN_VERSION", version)] }).Warnings.Count);
@@ -500,7 +500,7 @@ public sealed class TopologyRulesTests
 
         Wording.Approve(warning);
         Assert.EndsWith($"'{other}'.", warning, StringComparison.Ordinal);
-        Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Page()), Samples.Page().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
+        Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Guide()), Samples.Guide().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -539,5 +539,5 @@ public sealed class TopologyRulesTests
     private static IReadOnlyList<string> Accepted(Func<EtcdTopology, EtcdTopology> change) =>
         TopologyRules.Validate(change(WithToken())).Warnings;
 
-    private static EtcdTopology WithToken() => Samples.Page() with { InitialClusterToken = "etcd-cluster-1" };
+    private static EtcdTopology WithToken() => Samples.Guide() with { InitialClusterToken = "etcd-cluster-1" };
 }

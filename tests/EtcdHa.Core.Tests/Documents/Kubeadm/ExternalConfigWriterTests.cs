@@ -12,7 +12,7 @@ public sealed class ExternalConfigWriterTests
     [InlineData("v1.30.14", null, "v1beta3")]
     public void The_configuration_lists_every_client_URL_and_the_file_paths_of_the_kubeadm_guide(string version, string? given, string api)
     {
-        EtcdExternalConfig config = Write(Samples.Page() with { ClientPort = 3379 }, version, given);
+        EtcdExternalConfig config = Write(Samples.Guide() with { ClientPort = 3379 }, version, given);
 
         string expected = $"""
             apiVersion: "kubeadm.k8s.io/{api}"
@@ -36,7 +36,7 @@ public sealed class ExternalConfigWriterTests
     [Fact]
     public void IPv6_endpoints_are_read_back_unchanged()
     {
-        EtcdExternalConfig config = Write(Samples.PageOnIPv6(), "v1.36.3");
+        EtcdExternalConfig config = Write(Samples.GuideOnIPv6(), "v1.36.3");
 
         var stream = new YamlStream();
         stream.Load(new StringReader(config.Content));
@@ -55,7 +55,7 @@ public sealed class ExternalConfigWriterTests
     public void An_unusable_version_or_path_is_refused(string version, string? api, string caFile, string errorId)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() =>
-            ExternalConfigWriter.Write(Samples.Page(), version, api, caFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile));
+            ExternalConfigWriter.Write(Samples.Guide(), version, api, caFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile));
 
         Assert.Equal(errorId, error.ErrorId);
     }

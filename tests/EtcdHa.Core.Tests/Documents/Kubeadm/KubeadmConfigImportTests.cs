@@ -17,8 +17,8 @@ public sealed class KubeadmConfigImportTests
     {
         ValidatedTopology read = Read([.. Enumerable.Range(0, 3).Select(i => Golden.Text($"{version}/infra{i}/config.yaml"))]);
 
-        EtcdTopology page = TopologyRules.Validate(Samples.Page("v" + version["kubeadm-".Length..])).Topology;
-        Assert.Equal(TopologyFile.Write(page), TopologyFile.Write(read.Topology));
+        EtcdTopology guide = TopologyRules.Validate(Samples.Guide("v" + version["kubeadm-".Length..])).Topology;
+        Assert.Equal(TopologyFile.Write(guide), TopologyFile.Write(read.Topology));
         Wording.Approve(read.Warnings);
     }
 
@@ -92,12 +92,12 @@ public sealed class KubeadmConfigImportTests
     [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9")]
-    public void A_setting_that_a_topology_cannot_express_causes_a_warning(string page, string theirs)
+    public void A_setting_that_a_topology_cannot_express_causes_a_warning(string guide, string theirs)
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
-        Assert.Contains(page, text, StringComparison.Ordinal);
+        Assert.Contains(guide, text, StringComparison.Ordinal);
 
-        ValidatedTopology read = Read(text.Replace(page, theirs, StringComparison.Ordinal));
+        ValidatedTopology read = Read(text.Replace(guide, theirs, StringComparison.Ordinal));
 
         Wording.Approve(read.Warnings);
         Assert.Equal(TopologyFile.Write(Read(text).Topology), TopologyFile.Write(read.Topology));
@@ -108,11 +108,11 @@ public sealed class KubeadmConfigImportTests
     {
         const string All = "infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380,infra2=https://10.0.0.8:2380";
         string[] texts = [.. Enumerable.Range(0, 3).Select(i => Golden.Text($"kubeadm-1.36.3/infra{i}/config.yaml"))];
-        string page = TopologyFile.Write(Read(texts).Topology);
+        string guide = TopologyFile.Write(Read(texts).Topology);
         texts[0] = texts[0].Replace(All, "infra0=https://10.0.0.6:2380", StringComparison.Ordinal);
         texts[1] = texts[1].Replace(All, "infra0=https://10.0.0.6:2380,infra1=https://10.0.0.7:2380", StringComparison.Ordinal);
 
-        Assert.Equal(page, TopologyFile.Write(Read(texts).Topology));
+        Assert.Equal(guide, TopologyFile.Write(Read(texts).Topology));
     }
 
     [Theory]
@@ -163,7 +163,7 @@ public sealed class KubeadmConfigImportTests
     [Fact]
     public void Ports_and_SANs_of_a_single_member_survive_a_round_trip()
     {
-        EtcdTopology topology = TopologyRules.Validate(Samples.Page() with
+        EtcdTopology topology = TopologyRules.Validate(Samples.Guide() with
         {
             Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7") { ClientPort = 3379, PeerPort = 3380, MetricsPort = 3381, ServerCertSans = ["b.example.com"] }],
         }).Topology;
@@ -178,7 +178,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1beta2")]
     public void Files_without_an_InitConfiguration_are_imported_with_a_warning_about_certificates(string api)
     {
-        EtcdTopology topology = TopologyRules.Validate(Samples.Page("v1.20.2") with { KubeadmApiVersion = api }).Topology;
+        EtcdTopology topology = TopologyRules.Validate(Samples.Guide("v1.20.2") with { KubeadmApiVersion = api }).Topology;
 
         ValidatedTopology read = Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m, clusterConfigurationOnly: true))]);
 
@@ -264,22 +264,22 @@ public sealed class KubeadmConfigImportTests
     [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgConflict")]
     public void An_unsupported_or_invalid_value_is_refused(string old, string changed, string errorId)
     {
-        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
-        Assert.Contains(old, page, StringComparison.Ordinal);
+        string guide = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
+        Assert.Contains(old, guide, StringComparison.Ordinal);
 
-        Refused(errorId, page.Replace(old, changed, StringComparison.Ordinal));
+        Refused(errorId, guide.Replace(old, changed, StringComparison.Ordinal));
     }
 
     [Fact]
     public void A_repeated_argument_with_the_member_address_is_imported_per_member_with_both_values()
     {
-        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml").Replace(
+        string guide = Golden.Text("kubeadm-1.36.3/infra0/config.yaml").Replace(
             "        extraArgs:\n",
             "        extraArgs:\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2381\n"
                 + "        - name: listen-metrics-urls\n          value: http://10.0.0.6:2381\n",
             StringComparison.Ordinal);
 
-        EtcdTopology topology = Read(page).Topology;
+        EtcdTopology topology = Read(guide).Topology;
 
         Assert.Empty(topology.ExtraArgs);
         Assert.Equal(["http://127.0.0.1:2381", "http://10.0.0.6:2381"], topology.Members[0].ExtraArgs.Select(a => a.Value));
@@ -288,10 +288,10 @@ public sealed class KubeadmConfigImportTests
     [Fact]
     public void A_node_name_that_is_not_a_member_name_is_refused_and_the_error_shows_both()
     {
-        string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
+        string guide = Golden.Text("kubeadm-1.36.3/infra0/config.yaml")
             .Replace("    name: infra0\nlocal", "    name: ip-10-0-0-6.ec2.internal\nlocal", StringComparison.Ordinal);
 
-        EtcdTopologyException error = Refused("KubeadmConfigMemberNotInCluster", page);
+        EtcdTopologyException error = Refused("KubeadmConfigMemberNotInCluster", guide);
 
         Assert.Contains("ip-10-0-0-6.ec2.internal", error.Message, StringComparison.Ordinal);
         Assert.Contains("infra0", error.Message, StringComparison.Ordinal);
@@ -315,7 +315,7 @@ public sealed class KubeadmConfigImportTests
     // A member's configuration from the kubeadm guide, with a quota and the given metrics URLs.
     private static string File(string version, string api, int member, string urls)
     {
-        EtcdTopology topology = Samples.Page(version) with { KubeadmApiVersion = api, ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")] };
+        EtcdTopology topology = Samples.Guide(version) with { KubeadmApiVersion = api, ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")] };
         return KubeadmConfigWriter.Write(topology, topology.Members[member]).Replace("URLS", urls, StringComparison.Ordinal);
     }
 

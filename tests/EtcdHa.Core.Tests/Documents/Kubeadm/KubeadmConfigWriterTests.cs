@@ -16,7 +16,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("1.36.3", 2)]
     public void The_configuration_matches_the_kubeadm_guide_byte_for_byte(string version, int member)
     {
-        EtcdTopology topology = Samples.Page("v" + version);
+        EtcdTopology topology = Samples.Guide("v" + version);
 
         Assert.Equal(Golden.Text($"kubeadm-{version}/infra{member}/config.yaml"), KubeadmConfigWriter.Write(topology, topology.Members[member]));
     }
@@ -24,7 +24,7 @@ public sealed class KubeadmConfigWriterTests
     [Fact]
     public void An_IPv6_address_is_quoted_and_bracketed_in_URLs()
     {
-        EtcdTopology topology = Samples.PageOnIPv6();
+        EtcdTopology topology = Samples.GuideOnIPv6();
 
         Assert.Equal(Golden.Text("kubeadm-1.36.3/ipv6/config.yaml"), KubeadmConfigWriter.Write(topology, topology.Members[0]));
     }
@@ -32,7 +32,7 @@ public sealed class KubeadmConfigWriterTests
     [Fact]
     public void Each_setting_that_differs_from_the_kubeadm_default_adds_only_its_field()
     {
-        EtcdTopology topology = Samples.Page() with
+        EtcdTopology topology = Samples.Guide() with
         {
             Members = [new("infra0", "10.0.0.6") { ServerCertSans = ["infra0.example.com"], PeerPort = 3380 }],
             InitialClusterToken = "etcd-cluster-1",
@@ -152,7 +152,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("1.36.3", "v1beta3", "old-v1beta3")]
     public void The_configuration_of_an_older_API_version_matches_the_kubeadm_guide_byte_for_byte(string version, string api, string golden)
     {
-        EtcdTopology topology = Samples.Page("v" + version) with { KubeadmApiVersion = api };
+        EtcdTopology topology = Samples.Guide("v" + version) with { KubeadmApiVersion = api };
 
         Assert.Equal(Golden.Text($"kubeadm-{version}/{golden}/config.yaml"), KubeadmConfigWriter.Write(topology, topology.Members[0]));
     }
@@ -162,7 +162,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("v1beta2")]
     public void ClusterConfigurationOnly_writes_only_the_second_document(string api)
     {
-        EtcdTopology topology = Samples.Page("v1.20.2") with { KubeadmApiVersion = api };
+        EtcdTopology topology = Samples.Guide("v1.20.2") with { KubeadmApiVersion = api };
         string corrected = KubeadmConfigWriter.Write(topology, topology.Members[1]);
 
         string old = KubeadmConfigWriter.Write(topology, topology.Members[1], clusterConfigurationOnly: true);
@@ -176,7 +176,7 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("v1.36.3")]
     public void ClusterConfigurationOnly_is_refused_for_newer_API_versions(string version)
     {
-        EtcdTopology topology = Samples.Page(version);
+        EtcdTopology topology = Samples.Guide(version);
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0], clusterConfigurationOnly: true));
 
@@ -186,7 +186,7 @@ public sealed class KubeadmConfigWriterTests
     [Fact]
     public void A_setting_that_the_API_version_does_not_support_is_refused()
     {
-        EtcdTopology topology = Samples.Page("v1.30.14") with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        EtcdTopology topology = Samples.Guide("v1.30.14") with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0]));
 
@@ -199,14 +199,14 @@ public sealed class KubeadmConfigWriterTests
     [InlineData("v1.20.2", "v1beta1", "apiServer:\n    timeoutForControlPlane: 10m30s\netcd:\n")]
     public void The_health_check_timeout_is_written_to_the_field_of_the_API_version(string version, string api, string expected)
     {
-        EtcdTopology topology = Samples.Page(version) with { KubeadmApiVersion = api, HealthCheckTimeout = new(0, 10, 30) };
+        EtcdTopology topology = Samples.Guide(version) with { KubeadmApiVersion = api, HealthCheckTimeout = new(0, 10, 30) };
 
         Assert.Contains(expected, KubeadmConfigWriter.Write(topology, topology.Members[0]), StringComparison.Ordinal);
     }
 
     private static string Write(string value)
     {
-        EtcdTopology topology = Samples.Page() with { ExtraArgs = [new("free-text", value)] };
+        EtcdTopology topology = Samples.Guide() with { ExtraArgs = [new("free-text", value)] };
         return KubeadmConfigWriter.Write(topology, topology.Members[0]);
     }
 

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Tests.Documents.Kubelet;
 
 public sealed class KubeletFilesTests
 {
-    private static readonly KubeletSettings Page = new();
+    private static readonly KubeletSettings GuideSettings = new();
 
     [Fact]
     public void The_drop_in_matches_the_kubeadm_guide_if_the_configuration_path_does()
@@ -13,7 +13,7 @@ public sealed class KubeletFilesTests
 
         Assert.Equal(
             "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf\nRestart=always\n",
-            KubeletFiles.DropIn(options, Page));
+            KubeletFiles.DropIn(options, GuideSettings));
         Assert.Equal("/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf", options.DropInPath);
     }
 
@@ -37,7 +37,7 @@ public sealed class KubeletFilesTests
 
             """;
 
-        Assert.Equal(Text, KubeletFiles.Configuration(new KubeletOptions(), Page));
+        Assert.Equal(Text, KubeletFiles.Configuration(new KubeletOptions(), GuideSettings));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class KubeletFilesTests
     public void Custom_paths_and_runtime_settings_appear_in_the_drop_in_and_the_configuration()
     {
         var options = new KubeletOptions("/srv/manifests", "/etc/k let/100%.yaml");
-        KubeletSettings settings = Page with { CgroupDriver = "cgroupfs", ContainerRuntimeEndpoint = "unix:///run/crio/crio.sock" };
+        KubeletSettings settings = GuideSettings with { CgroupDriver = "cgroupfs", ContainerRuntimeEndpoint = "unix:///run/crio/crio.sock" };
 
         Assert.Contains("/usr/bin/kubelet \"--config=/etc/k let/100%%.yaml\"\n", KubeletFiles.DropIn(options, settings), StringComparison.Ordinal);
         string configuration = KubeletFiles.Configuration(options, settings);
@@ -83,7 +83,7 @@ public sealed class KubeletFilesTests
              "authentication":{"x509":{"clientCAFile":"/etc/ca.crt"}},"evictionHard":{"memory.available":"5%"},"allowedUnsafeSysctls":["net.*"],"systemReserved":{}}
             """;
 
-        string text = KubeletFiles.Configuration(new KubeletOptions(Setting: Setting), Page);
+        string text = KubeletFiles.Configuration(new KubeletOptions(Setting: Setting), GuideSettings);
 
         Assert.Contains("\n  webhook:\n    enabled: false\n  x509:\n    clientCAFile: /etc/ca.crt\nauthorization:\n", text, StringComparison.Ordinal);
         Assert.EndsWith(
@@ -136,9 +136,9 @@ public sealed class KubeletFilesTests
     [InlineData("[Service]\nEnvironment=\"HTTPS_PROXY=http://u:sesame@proxy\" \"MORE=--v=2\"\n# Slice=x --gone=1\nExecStart=\nExecStart=/usr/bin/kubelet --config=/x \\\n  --pod-infra-container-image=registry.example/pause:3.2 --runtime-request-timeout=15m\n", "Environment, --v, --pod-infra-container-image, --runtime-request-timeout")]
     [InlineData("kind: KubeletConfiguration\ncgroupDriver: cgroupfs\nfailSwapOn: false\nevictionHard:\n  memory.available: 5%\n", "failSwapOn, evictionHard")]
     public void Settings_that_the_new_files_drop_are_listed_without_their_values(string old, string lost)
-        => Assert.Equal(lost, string.Join(", ", KubeletFiles.DroppedSettings(old, new KubeletOptions(), Page)));
+        => Assert.Equal(lost, string.Join(", ", KubeletFiles.DroppedSettings(old, new KubeletOptions(), GuideSettings)));
 
     [Fact]
     public void A_flag_is_not_reported_as_dropped_if_the_equivalent_field_is_set()
-        => Assert.Empty(KubeletFiles.DroppedSettings("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), Page));
+        => Assert.Empty(KubeletFiles.DroppedSettings("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), GuideSettings));
 }

@@ -61,9 +61,9 @@ public sealed class KubeletSettingsResolverTests
     public void Kubernetes_1_13_gets_the_cgroup_driver_flag_only_for_a_nondefault_driver()
     {
         var options = new KubeletOptions();
-        const string page = "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true";
-        Assert.Equal(page, string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker))));
-        Assert.Equal(page + " --cgroup-driver=systemd", string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker with { CgroupDriver = "systemd" }))));
+        const string guideArguments = "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true";
+        Assert.Equal(guideArguments, string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker))));
+        Assert.Equal(guideArguments + " --cgroup-driver=systemd", string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker with { CgroupDriver = "systemd" }))));
     }
 
     [Fact]

@@ -47,10 +47,10 @@ public sealed class RuntimeFactsTests
     [InlineData("1.6.20", V2Plugin + "systemd_cgroup = true\ncontainerd.runtimes.runc.runtime_type = 'io.containerd.runtime.v1.linux'", true, "systemd")]
     [InlineData("1.7.24", V2Plugin + "systemd_cgroup = false", true, "cgroupfs")]
     [InlineData("2.1.9", V2Plugin + "systemd_cgroup = true", true, "cgroupfs")]
-    public void The_legacy_systemd_cgroup_flag_stops_the_CRI_plugin_from_loading_in_containerd_1_3_to_1_7(string? version, string config, bool serves, string driver)
+    public void The_legacy_systemd_cgroup_flag_stops_the_CRI_plugin_from_loading_in_containerd_1_3_to_1_7(string? version, string config, bool servesCri, string driver)
     {
         ObservedRuntime runtime = Containerd(config, version);
-        Assert.Equal((serves, !serves, driver), (runtime.ServesCri, runtime.HasUnsupportedCgroupFlag, runtime.CgroupDriver));
+        Assert.Equal((servesCri, !servesCri, driver), (runtime.ServesCri, runtime.HasUnsupportedCgroupFlag, runtime.CgroupDriver));
     }
 
     [Theory]
@@ -60,8 +60,8 @@ public sealed class RuntimeFactsTests
     [InlineData("disabled_plugins = ['io.containerd.snapshotter.v1.btrfs']", true)]
     [InlineData("#disabled_plugins = [\"cri\"]", true)]
     [InlineData("disabled_plugins = [", true)]
-    public void A_disabled_CRI_plugin_of_containerd_is_detected(string config, bool serves)
-        => Assert.Equal(serves, Containerd(config).ServesCri);
+    public void A_disabled_CRI_plugin_of_containerd_is_detected(string config, bool servesCri)
+        => Assert.Equal(servesCri, Containerd(config).ServesCri);
 
     [Theory]
     [InlineData("[plugins.cri]\nsandbox_image = 'r.example/pause:1'", "r.example/pause:1")]

@@ -7,22 +7,22 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 
 public sealed class CertificateChecksTests : IDisposable
 {
-    private readonly PemWithKey _authority = Make.Authority();
+    private readonly PemWithKey _ca = Make.Ca();
     private readonly CertificateProfile _server = Make.Profile(KubeadmCertificates.ServerName);
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
     public void A_valid_leaf_has_no_findings()
     {
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf)));
     }
 
     [Fact]
     public void The_validity_period_includes_its_bounds()
     {
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
         CertificateDocument document = CertificateDocument.TryRead(leaf.Pem, out _)!;
 
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf), document.NotBefore));
@@ -44,15 +44,15 @@ public sealed class CertificateChecksTests : IDisposable
     public void A_PKCS12_container_is_not_accepted_as_a_certificate()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 ca = Foreign.Authority(key, "CN=etcd-ca");
+        using X509Certificate2 ca = Foreign.Ca(key, "CN=etcd-ca");
         Wording.Approve(Check(Pem.Write(Pem.Certificate, ca.Export(X509ContentType.Pkcs12)), null));
     }
 
     [Fact]
     public void A_missing_key_a_mismatched_key_and_a_missing_SAN_are_reported()
     {
-        using PemWithKey leaf = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));
-        using PemWithKey other = Make.Leaf(_authority, _server);
+        using PemWithKey leaf = Make.Leaf(_ca, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));
+        using PemWithKey other = Make.Leaf(_ca, _server);
 
         Wording.Approve(Check(leaf.Pem, null));
         Wording.Approve(Check(leaf.Pem, Make.Key(other)));
@@ -61,18 +61,18 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void Name_usage_and_algorithm_are_compared()
     {
-        using PemWithKey client = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.HealthcheckClientName));
-        Wording.Approve(CertificateChecks.CheckLeaf(client.Pem, Make.Key(client), _authority.Pem, _server, EtcdKeyAlgorithm.Rsa2048, Make.Now));
+        using PemWithKey client = Make.Leaf(_ca, Make.Profile(KubeadmCertificates.HealthcheckClientName));
+        Wording.Approve(CertificateChecks.CheckLeaf(client.Pem, Make.Key(client), _ca.Pem, _server, EtcdKeyAlgorithm.Rsa2048, Make.Now));
     }
 
     [Fact]
     public void A_CA_used_as_a_leaf_certificate_is_reported()
-        => Wording.Approve(Check(_authority.Pem, Make.Key(_authority)));
+        => Wording.Approve(Check(_ca.Pem, Make.Key(_ca)));
 
     [Fact]
     public void Another_CA_with_the_same_name_is_detected_by_its_signature()
     {
-        using PemWithKey stranger = Make.Authority();
+        using PemWithKey stranger = Make.Ca();
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
         Wording.Approve(Check(leaf.Pem, Make.Key(leaf)));
@@ -81,7 +81,7 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_CA_with_another_key_algorithm_is_detected()
     {
-        using PemWithKey stranger = Make.Authority(EtcdKeyAlgorithm.Rsa2048);
+        using PemWithKey stranger = Make.Ca(EtcdKeyAlgorithm.Rsa2048);
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
         Wording.Approve(Check(leaf.Pem, Make.Key(leaf)));
@@ -91,8 +91,8 @@ public sealed class CertificateChecksTests : IDisposable
     public void A_CA_with_a_different_name_is_reported()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        string stranger = Foreign.Authority(key, "CN=etcdadm").ExportCertificatePem();
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
+        string stranger = Foreign.Ca(key, "CN=etcdadm").ExportCertificatePem();
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
 
         Wording.Approve(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), stranger, _server, null, Make.Now));
     }
@@ -100,16 +100,16 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_leaf_signed_by_any_CA_of_a_bundle_is_valid()
     {
-        using PemWithKey next = Make.Authority();
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
+        using PemWithKey next = Make.Ca();
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
 
-        Assert.Empty(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), next.Pem + _authority.Pem, _server, null, Make.Now));
+        Assert.Empty(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), next.Pem + _ca.Pem, _server, null, Make.Now));
     }
 
     [Fact]
     public void A_tampered_certificate_fails_the_signature_check()
     {
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
         byte[] der = Pem.Certificates(leaf.Pem).Single();
         int name = der.AsSpan().IndexOf("infra0"u8);
         der[name + 5] = (byte)'1';
@@ -136,28 +136,28 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_valid_CA_has_no_findings_with_or_without_its_key()
     {
-        Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, Make.Key(_authority), Make.Now));
-        Assert.Empty(CertificateChecks.CheckCa(_authority.Pem, null, Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(_ca.Pem, Make.Key(_ca), Make.Now));
+        Assert.Empty(CertificateChecks.CheckCa(_ca.Pem, null, Make.Now));
     }
 
     [Fact]
     public void Each_kind_of_invalid_CA_has_its_own_error_ID()
     {
-        using PemWithKey leaf = Make.Leaf(_authority, _server);
-        using PemWithKey other = Make.Authority();
+        using PemWithKey leaf = Make.Leaf(_ca, _server);
+        using PemWithKey other = Make.Ca();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using RSA weak = RSA.Create(1024);
-        string noSigning = Foreign.Authority(key, "CN=x", X509KeyUsageFlags.DigitalSignature).ExportCertificatePem();
+        string noSigning = Foreign.Ca(key, "CN=x", X509KeyUsageFlags.DigitalSignature).ExportCertificatePem();
 
         Assert.Equal("CertificateNotCa", ErrorOf(leaf.Pem, Make.Key(leaf), Make.Now));
         Assert.Equal("CertificateNotCa", ErrorOf(noSigning, null, Make.Now));
-        Assert.Equal("CertificateKeyMismatch", ErrorOf(_authority.Pem, Make.Key(other), Make.Now));
-        Assert.Equal("CertificateKeyUnreadable", ErrorOf(_authority.Pem, CertificateKey.FromPem("x"u8), Make.Now));
-        Assert.Equal("CertificateExpired", ErrorOf(_authority.Pem, null, Make.Now.AddYears(11)));
-        Assert.Equal("CertificateNotYetValid", ErrorOf(_authority.Pem, null, Make.Now.AddDays(-1)));
+        Assert.Equal("CertificateKeyMismatch", ErrorOf(_ca.Pem, Make.Key(other), Make.Now));
+        Assert.Equal("CertificateKeyUnreadable", ErrorOf(_ca.Pem, CertificateKey.FromPem("x"u8), Make.Now));
+        Assert.Equal("CertificateExpired", ErrorOf(_ca.Pem, null, Make.Now.AddYears(11)));
+        Assert.Equal("CertificateNotYetValid", ErrorOf(_ca.Pem, null, Make.Now.AddDays(-1)));
         Assert.Equal("CertificateUnreadable", ErrorOf("x", null, Make.Now));
-        Assert.Equal("KeyAlgorithmUnsupported", ErrorOf(Foreign.Authority(weak, "CN=x").ExportCertificatePem(), null, Make.Now));
-        Assert.Equal("KeyAlgorithmUnsupported", ErrorOf(Foreign.Ed25519Authority, null, Make.Now.AddDays(1)));
+        Assert.Equal("KeyAlgorithmUnsupported", ErrorOf(Foreign.Ca(weak, "CN=x").ExportCertificatePem(), null, Make.Now));
+        Assert.Equal("KeyAlgorithmUnsupported", ErrorOf(Foreign.Ed25519Ca, null, Make.Now.AddDays(1)));
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class CertificateChecksTests : IDisposable
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         OidCollection server = [new Oid(Oids.ServerAuth)];
         OidCollection both = [new Oid(Oids.ServerAuth), new Oid(Oids.ClientAuth)];
-        string With(X509Extension extension) => Foreign.Authority(key, "CN=x", more: extension).ExportCertificatePem();
+        string With(X509Extension extension) => Foreign.Ca(key, "CN=x", more: extension).ExportCertificatePem();
 
         Assert.Equal("CertificateNotCa", ErrorOf(With(new X509EnhancedKeyUsageExtension(server, false)), null, Make.Now));
         Assert.Equal("CertificateNotCa", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
@@ -177,7 +177,7 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_CA_that_expires_before_new_leaves_would_causes_a_warning()
     {
-        EtcdCertificate ca = CertificateDocument.TryRead(_authority.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
+        EtcdCertificate ca = CertificateDocument.TryRead(_ca.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
 
         Assert.Empty(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now));
         Assert.Contains("2036-11-20", Assert.Single(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now.AddYears(9).AddDays(300))), StringComparison.Ordinal);
@@ -220,5 +220,5 @@ public sealed class CertificateChecksTests : IDisposable
     private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId.ToString();
 
     private IReadOnlyList<string> Check(string pem, CertificateKey? key, DateTimeOffset? now = null)
-        => CertificateChecks.CheckLeaf(pem, key, _authority.Pem, _server, EtcdKeyAlgorithm.EcdsaP256, now ?? Make.Now);
+        => CertificateChecks.CheckLeaf(pem, key, _ca.Pem, _server, EtcdKeyAlgorithm.EcdsaP256, now ?? Make.Now);
 }

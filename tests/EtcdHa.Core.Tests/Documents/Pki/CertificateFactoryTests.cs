@@ -12,18 +12,18 @@ public class CertificateFactoryTests
     public void Key_files_have_the_same_size_as_those_of_kubeadm(EtcdKeyAlgorithm algorithm, int least, int most)
     {
         // The sizes come from stat.txt in the golden files. The size of an RSA key varies with the leading zeros of its integers.
-        using PemWithKey authority = Make.Authority(algorithm);
-        Assert.InRange(authority.KeyPem.Length, least, most);
+        using PemWithKey ca = Make.Ca(algorithm);
+        Assert.InRange(ca.KeyPem.Length, least, most);
     }
 
     [Fact]
     public void A_certificate_file_has_the_same_size_and_PEM_layout_as_that_of_kubeadm()
     {
-        using PemWithKey authority = Make.Authority(EtcdKeyAlgorithm.Rsa2048);
-        Assert.InRange(authority.Pem.Length, 1094 - 4, 1094);
-        Assert.EndsWith("\n-----END CERTIFICATE-----\n", authority.Pem, StringComparison.Ordinal);
-        Assert.DoesNotContain('\r', authority.Pem);
-        Assert.All(authority.Pem.Split('\n')[1..^3], line => Assert.Equal(64, line.Length));
+        using PemWithKey ca = Make.Ca(EtcdKeyAlgorithm.Rsa2048);
+        Assert.InRange(ca.Pem.Length, 1094 - 4, 1094);
+        Assert.EndsWith("\n-----END CERTIFICATE-----\n", ca.Pem, StringComparison.Ordinal);
+        Assert.DoesNotContain('\r', ca.Pem);
+        Assert.All(ca.Pem.Split('\n')[1..^3], line => Assert.Equal(64, line.Length));
     }
 
     [Theory]
@@ -32,21 +32,21 @@ public class CertificateFactoryTests
     public void The_CA_key_identifier_uses_the_requested_hash_and_is_repeated_in_the_leaf(string rule)
     {
         SubjectKeyIdentifierHash hash = Enum.Parse<SubjectKeyIdentifierHash>(rule);
-        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
-        using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ServerName));
-        using X509Certificate2 ca = X509CertificateLoader.LoadCertificate(Pem.Certificates(authority.Pem).Single());
+        using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
+        using PemWithKey leaf = Make.Leaf(ca, Make.Profile(KubeadmCertificates.ServerName));
+        using X509Certificate2 caCertificate = X509CertificateLoader.LoadCertificate(Pem.Certificates(ca.Pem).Single());
         using X509Certificate2 server = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
-        byte[] expected = GoldenCertificateTests.IdentifierByNet(ca, hash)!;
+        byte[] expected = GoldenCertificateTests.IdentifierByNet(caCertificate, hash)!;
 
-        Assert.Equal(expected, ca.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.ToArray());
+        Assert.Equal(expected, caCertificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.ToArray());
         Assert.Equal(expected, server.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier!.Value.ToArray());
     }
 
     [Fact]
     public void Validity_starts_five_minutes_early_and_is_truncated_to_seconds()
     {
-        using PemWithKey authority = Make.Authority();
-        CertificateDocument certificate = CertificateDocument.TryRead(authority.Pem, out _)!;
+        using PemWithKey ca = Make.Ca();
+        CertificateDocument certificate = CertificateDocument.TryRead(ca.Pem, out _)!;
 
         Assert.Equal(new DateTimeOffset(2026, 11, 23, 5, 14, 51, TimeSpan.Zero), certificate.NotBefore);
         Assert.Equal(new DateTimeOffset(2036, 11, 20, 5, 19, 51, TimeSpan.Zero), certificate.NotAfter);
@@ -55,8 +55,8 @@ public class CertificateFactoryTests
     [Fact]
     public void Times_from_2050_on_are_GeneralizedTime()
     {
-        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromDays(365 * 30));
-        AsnReader validity = Content(authority.Pem);
+        using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromDays(365 * 30));
+        AsnReader validity = Content(ca.Pem);
 
         Assert.Equal(Asn1Tag.UtcTime, validity.PeekTag());
         validity.ReadUtcTime();
@@ -73,22 +73,22 @@ public class CertificateFactoryTests
     [InlineData(EtcdKeyAlgorithm.Rsa3072)]
     public void An_ECDSA_P384_or_RSA_3072_CA_issues_a_valid_chain(EtcdKeyAlgorithm algorithm)
     {
-        using PemWithKey authority = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
-        using IssuingCa issuer = Make.Issuer(authority);
+        using PemWithKey ca = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
+        using IssuingCa issuer = Make.Issuer(ca);
         CertificateProfile profile = Make.Profile(KubeadmCertificates.PeerName);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, algorithm == EtcdKeyAlgorithm.EcdsaP384 ? algorithm : EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year);
 
-        Assert.Equal(algorithm, CertificateDocument.TryRead(authority.Pem, out _)!.KeyAlgorithm);
-        Assert.Empty(CertificateChecks.CheckCa(authority.Pem, Make.Key(authority), Make.Now));
-        Assert.Empty(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), authority.Pem, profile, null, Make.Now));
+        Assert.Equal(algorithm, CertificateDocument.TryRead(ca.Pem, out _)!.KeyAlgorithm);
+        Assert.Empty(CertificateChecks.CheckCa(ca.Pem, Make.Key(ca), Make.Now));
+        Assert.Empty(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), ca.Pem, profile, null, Make.Now));
     }
 
     [Fact]
     public void Two_certificates_never_share_a_serial_number_or_a_key()
     {
-        using PemWithKey authority = Make.Authority();
-        using PemWithKey one = Make.Leaf(authority, Make.Profile(KubeadmCertificates.PeerName));
-        using PemWithKey other = Make.Leaf(authority, Make.Profile(KubeadmCertificates.PeerName));
+        using PemWithKey ca = Make.Ca();
+        using PemWithKey one = Make.Leaf(ca, Make.Profile(KubeadmCertificates.PeerName));
+        using PemWithKey other = Make.Leaf(ca, Make.Profile(KubeadmCertificates.PeerName));
 
         Assert.NotEqual(CertificateDocument.TryRead(one.Pem, out _)!.SerialNumber, CertificateDocument.TryRead(other.Pem, out _)!.SerialNumber);
         Assert.NotEqual(Make.KeyText(one), Make.KeyText(other));
@@ -97,8 +97,8 @@ public class CertificateFactoryTests
     [Fact]
     public void A_member_with_the_name_of_the_CA_gets_no_authority_key_identifier_as_in_Go()
     {
-        using PemWithKey authority = Make.Authority();
-        using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.PeerName, new EtcdMember("etcd-ca", "10.0.0.6")));
+        using PemWithKey ca = Make.Ca();
+        using PemWithKey leaf = Make.Leaf(ca, Make.Profile(KubeadmCertificates.PeerName, new EtcdMember("etcd-ca", "10.0.0.6")));
         using X509Certificate2 peer = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 
         Assert.Empty(peer.Extensions.OfType<X509AuthorityKeyIdentifierExtension>());
@@ -107,9 +107,9 @@ public class CertificateFactoryTests
     [Fact]
     public void Disposing_a_new_certificate_zeroes_its_key()
     {
-        PemWithKey authority = Make.Authority();
-        ReadOnlyMemory<byte> key = authority.KeyPem;
-        authority.Dispose();
+        PemWithKey ca = Make.Ca();
+        ReadOnlyMemory<byte> key = ca.KeyPem;
+        ca.Dispose();
 
         Assert.All(key.ToArray(), b => Assert.Equal(0, b));
     }
@@ -131,10 +131,10 @@ public class CertificateFactoryTests
     [InlineData(-1)]
     public void A_zero_or_negative_validity_is_applied_as_kubeadm_applies_it(int hours)
     {
-        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromHours(hours));
-        using PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ServerName), validity: TimeSpan.FromHours(hours));
+        using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, TimeSpan.FromHours(hours));
+        using PemWithKey leaf = Make.Leaf(ca, Make.Profile(KubeadmCertificates.ServerName), validity: TimeSpan.FromHours(hours));
 
-        Assert.All([authority, leaf], made => Assert.Equal(
+        Assert.All([ca, leaf], made => Assert.Equal(
             TimeSpan.FromMinutes(5) + TimeSpan.FromHours(hours),
             CertificateDocument.TryRead(made.Pem, out _) is { } document ? document.NotAfter - document.NotBefore : TimeSpan.MaxValue));
     }

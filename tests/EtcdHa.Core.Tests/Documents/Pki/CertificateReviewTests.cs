@@ -5,9 +5,9 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 
 public sealed class CertificateReviewTests
 {
-    private static readonly PemWithKey Authority = Make.Authority();
+    private static readonly PemWithKey Ca = Make.Ca();
     private static readonly CertificateProfile Server = Make.Profile("etcd/server");
-    private static readonly PemWithKey Leaf = Make.Leaf(Authority, Server);
+    private static readonly PemWithKey Leaf = Make.Leaf(Ca, Server);
 
     [Theory]
     [InlineData(0, EtcdCertificateState.Ok, EtcdCheckSeverity.Passed, 365)]
@@ -19,15 +19,15 @@ public sealed class CertificateReviewTests
     public void Expiry_is_a_warning_within_a_month_and_an_error_within_a_week(
         int days, EtcdCertificateState state, EtcdCheckSeverity severity, int left)
     {
-        EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Ca.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
         Assert.Equal((state, severity, left), (row.State, row.Severity, row.DaysLeft));
     }
 
     [Fact]
     public void A_chain_is_valid_if_it_leads_through_its_intermediates_to_any_trusted_CA()
     {
-        PemWithKey other = Make.Authority();
-        Assert.Equal(EtcdCertificateState.Ok, Of(Leaf.Pem, other.Pem + Authority.Pem, Server).State);
+        PemWithKey other = Make.Ca();
+        Assert.Equal(EtcdCertificateState.Ok, Of(Leaf.Pem, other.Pem + Ca.Pem, Server).State);
 
         EtcdCertificateStatus foreign = Of(Leaf.Pem, other.Pem, Server);
         Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.CaSha256));
@@ -43,17 +43,17 @@ public sealed class CertificateReviewTests
     [Fact]
     public void A_missing_SAN_of_the_topology_is_reported()
     {
-        EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Ca.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
         Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: IP 10.0.0.15"), Assert.Single(row.Findings));
     }
 
     [Fact]
     public void A_CA_that_expires_before_its_leaf_and_a_bundle_of_CAs_are_reported()
     {
-        PemWithKey old = Make.Authority(now: Make.Now.AddYears(-10).AddDays(60));
+        PemWithKey old = Make.Ca(now: Make.Now.AddYears(-10).AddDays(60));
         Assert.Equal(EtcdCertificateState.CaExpiresFirst, Of(Make.Leaf(old, Server).Pem, old.Pem, Server).State);
 
-        EtcdCertificateStatus bundle = Of(Authority.Pem + old.Pem, null, null, name: "etcd/ca");
+        EtcdCertificateStatus bundle = Of(Ca.Pem + old.Pem, null, null, name: "etcd/ca");
         Assert.Equal((EtcdCertificateState.MultipleCas, 2), (bundle.State, bundle.CertificateCount));
         Assert.Equal(EtcdCertificateState.WrongCa, Of(Leaf.Pem, null, null, name: "etcd/ca").State);
     }
@@ -61,11 +61,11 @@ public sealed class CertificateReviewTests
     [Fact]
     public void The_most_severe_finding_is_the_state_and_an_unreadable_file_has_no_expiry()
     {
-        EtcdCertificateStatus row = Of(Leaf.Pem, Make.Authority().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Make.Ca().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
         Assert.Equal(EtcdCertificateState.Expired, row.State);
         Assert.Equal([EtcdCertificateState.Expired, EtcdCertificateState.WrongCa, EtcdCertificateState.SanMissing], row.Findings.Select(f => f.State));
 
-        EtcdCertificateStatus junk = Of("junk", Authority.Pem, Server);
+        EtcdCertificateStatus junk = Of("junk", Ca.Pem, Server);
         Assert.Equal((EtcdCertificateState.Unreadable, null, null), (junk.State, junk.NotAfter, junk.DaysLeft));
     }
 

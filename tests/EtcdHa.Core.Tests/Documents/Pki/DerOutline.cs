@@ -9,16 +9,16 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 /// </summary>
 internal static class DerOutline
 {
-    public static string OfAuthority(string pem) => Of(pem, (notBefore, notAfter) => $"lasting {notAfter - notBefore}");
+    public static string OfCa(string pem) => Of(pem, (notBefore, notAfter) => $"lasting {notAfter - notBefore}");
 
     /// <summary>
-    /// With <paramref name="beginsWithAuthority"/>, the outline has the leaf's start relative to its CA. Its validity is then rounded down
+    /// With <paramref name="beginsWithCa"/>, the outline has the leaf's start relative to its CA. Its validity is then rounded down
     /// to minutes, because it includes the seconds between the creation of the two certificates.
     /// </summary>
-    public static string OfLeaf(string pem, string caPem, bool beginsWithAuthority)
+    public static string OfLeaf(string pem, string caPem, bool beginsWithCa)
     {
         DateTimeOffset ca = CertificateDocument.TryRead(caPem, out _)!.NotBefore;
-        return Of(pem, (notBefore, notAfter) => beginsWithAuthority
+        return Of(pem, (notBefore, notAfter) => beginsWithCa
             ? $"beginning {notBefore - ca} after the CA, lasting {Math.Floor((notAfter - notBefore).TotalMinutes)} min"
             : $"lasting {notAfter - notBefore}");
     }

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 internal static class Foreign
 {
     /// <summary>An Ed25519 CA from openssl, valid for 100 years from 2026-11-23 22:26 UTC. Its key was discarded.</summary>
-    public const string Ed25519Authority = """
+    public const string Ed25519Ca = """
         -----BEGIN CERTIFICATE-----
         MIIBMDCB46ADAgECAhRyRkHELtmgMWpnN+ykE/E/NToO5zAFBgMrZXAwDTELMAkG
         A1UEAwwCZWQwIBcNMjYxMTIzMjIyNjIzWhgPMjEyNjEwMzAyMjI2MjNaMA0xCzAJ
@@ -24,7 +24,7 @@ internal static class Foreign
     public static string Ed25519Key { get; } = Pem.Write("PRIVATE KEY", Convert.FromHexString("302E020100300506032B657004220420" + new string('0', 64)));
 
     /// <summary>A self-signed CA, valid from one day before <see cref="Make.Now"/> to one day after it.</summary>
-    public static X509Certificate2 Authority(
+    public static X509Certificate2 Ca(
         AsymmetricAlgorithm key, string subject, X509KeyUsageFlags usages = X509KeyUsageFlags.KeyCertSign, X509Extension? more = null)
     {
         CertificateRequest request = key is RSA rsa

@@ -26,8 +26,8 @@ public class GoldenCertificateTests
         using PemWithKey ca = CertificateFactory.CreateCa(
             topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
         using IssuingCa issuer = Make.Issuer(ca);
-        string theirAuthority = golden.Certificate(KubeadmCertificates.CaName);
-        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(ca.Pem))];
+        string theirCa = golden.Certificate(KubeadmCertificates.CaName);
+        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfCa(theirCa), DerOutline.OfCa(ca.Pem))];
         using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
@@ -35,7 +35,7 @@ public class GoldenCertificateTests
             using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
             outlines.Add((
                 profile.Name,
-                DerOutline.OfLeaf(golden.Certificate(profile.Name), theirAuthority, rules.LeafBackdating is null),
+                DerOutline.OfLeaf(golden.Certificate(profile.Name), theirCa, rules.LeafBackdating is null),
                 DerOutline.OfLeaf(leaf.Pem, ca.Pem, rules.LeafBackdating is null)));
         }
 

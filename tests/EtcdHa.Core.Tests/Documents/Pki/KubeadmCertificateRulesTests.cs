@@ -91,7 +91,7 @@ public class KubeadmCertificateRulesTests
     [Fact]
     public void A_leaf_of_an_old_version_has_an_authority_key_identifier_if_its_CA_has_a_key_identifier()
     {
-        using PemWithKey ca = Make.Authority();
+        using PemWithKey ca = Make.Ca();
         using IssuingCa issuer = Make.Issuer(ca);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year, Of("1.16.2"));
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());

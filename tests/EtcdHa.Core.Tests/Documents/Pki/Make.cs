@@ -20,7 +20,7 @@ internal static class Make
         Members = members.Length > 0 ? members : [new EtcdMember("infra0", "10.0.0.6"), new EtcdMember("infra1", "10.0.0.7"), new EtcdMember("infra2", "10.0.0.8")],
     };
 
-    public static PemWithKey Authority(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset? now = null)
+    public static PemWithKey Ca(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset? now = null)
         => CertificateFactory.CreateCa(algorithm, now ?? Now, TenYears);
 
     /// <summary>A key for a test that does not need a new one. RSA keys take long to generate, so each number is generated once.</summary>
@@ -28,7 +28,7 @@ internal static class Make
     {
         string pem = SharedKeys.GetOrAdd((algorithm, number), _ => new(() =>
         {
-            using PemWithKey made = Authority(algorithm);
+            using PemWithKey made = Ca(algorithm);
             return KeyText(made);
         })).Value;
         return PrivateKey.TryRead(pem.AsSpan(), out _)!;

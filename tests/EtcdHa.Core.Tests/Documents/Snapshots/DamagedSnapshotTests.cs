@@ -10,7 +10,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     private const int Page = 4096;
 
     // In this snapshot, pages 0 and 1 are the meta pages, 7 lists the buckets, 4 is the branch page of the "key" bucket, and 5 is free.
-    private static readonly byte[] Whole = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
+    private static readonly byte[] ValidSnapshot = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
 
     [Fact]
     public void Fault66_A_changed_byte_is_detected_at_any_position()
@@ -32,15 +32,15 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [Fact]
     public void Fault67_A_copied_database_is_reported_as_having_no_checksum()
     {
-        EtcdSnapshot read = Read(Whole[..^SHA256.HashSizeInBytes]);
+        EtcdSnapshot read = Read(ValidSnapshot[..^SHA256.HashSizeInBytes]);
         Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, read.Integrity);
-        Assert.Equal(Read(Whole).DataHash, read.DataHash);
+        Assert.Equal(Read(ValidSnapshot).DataHash, read.DataHash);
     }
 
     [Fact]
     public void A_database_with_one_damaged_meta_page_is_still_readable()
     {
-        byte[] bytes = Whole[..^SHA256.HashSizeInBytes];
+        byte[] bytes = ValidSnapshot[..^SHA256.HashSizeInBytes];
         bytes[40] ^= 1;
         Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, Read(bytes).Integrity);
     }
@@ -50,7 +50,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData(70, EtcdSnapshotFault.NotDatabase)]
     [InlineData(3 * Page, EtcdSnapshotFault.Truncated)]
     [InlineData((9 * Page) + 32, EtcdSnapshotFault.Truncated)]
-    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(Whole[..length]).Findings[^1].Fault);
+    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(ValidSnapshot[..length]).Findings[^1].Fault);
 
     [Theory]
     [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // another page's number
@@ -64,9 +64,9 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // a key that is longer than the page
     public void Fault31_A_damaged_page_is_reported_even_if_the_checksum_is_valid(int position, int value, EtcdSnapshotFault fault)
     {
-        byte[] bytes = [.. Whole];
+        byte[] bytes = [.. ValidSnapshot];
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(position), value);
-        EtcdSnapshot read = Read(Seal(bytes));
+        EtcdSnapshot read = Read(UpdateChecksum(bytes));
         output.WriteLine(string.Join("; ", read.Findings));
         Assert.Equal([fault], read.Findings.Select(f => f.Fault));
     }
@@ -85,7 +85,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
         Dictionary<string, int> found = [];
         for (int n = 0; n < count; n++)
         {
-            byte[] bytes = [.. Whole];
+            byte[] bytes = [.. ValidSnapshot];
             for (int i = random.Next(1, 8); i > 0; i--)
             {
                 // Prefer the page headers.
@@ -98,7 +98,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
                 });
             }
 
-            string what = string.Join(", ", Read(Seal(bytes)).Findings.Select(f => f.Fault));
+            string what = string.Join(", ", Read(UpdateChecksum(bytes)).Findings.Select(f => f.Fault));
             found[what] = found.GetValueOrDefault(what) + 1;
         }
 
@@ -108,7 +108,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
 
     private static EtcdSnapshot Read(byte[] bytes) => SnapshotReader.Read(new MemoryStream(bytes), "/snapshot.db", default);
 
-    private static byte[] Seal(byte[] bytes)
+    private static byte[] UpdateChecksum(byte[] bytes)
     {
         SHA256.HashData(bytes.AsSpan(..^SHA256.HashSizeInBytes), bytes.AsSpan(^SHA256.HashSizeInBytes..));
         return bytes;

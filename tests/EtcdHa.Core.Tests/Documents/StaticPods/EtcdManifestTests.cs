@@ -17,7 +17,7 @@ public sealed class EtcdManifestTests
     [InlineData("1.36.3", 2)]
     public void The_manifest_of_the_kubeadm_guide_matches_kubeadm_byte_for_byte(string version, int member)
     {
-        EtcdTopology topology = Samples.Page("v" + version);
+        EtcdTopology topology = Samples.Guide("v" + version);
 
         Assert.Equal(Golden.Text($"kubeadm-{version}/infra{member}/etcd.yaml"), EtcdManifest.Write(topology, topology.Members[member]));
     }
@@ -27,7 +27,7 @@ public sealed class EtcdManifestTests
     [InlineData("1.36.3")]
     public void The_IPv6_manifest_matches_kubeadm_byte_for_byte(string version)
     {
-        EtcdTopology topology = Samples.PageOnIPv6("v" + version);
+        EtcdTopology topology = Samples.GuideOnIPv6("v" + version);
 
         Assert.Equal(Golden.Text($"kubeadm-{version}/ipv6/etcd.yaml"), EtcdManifest.Write(topology, topology.Members[0]));
     }
@@ -35,7 +35,7 @@ public sealed class EtcdManifestTests
     [Fact]
     public void The_token_flag_directly_follows_the_cluster_state_flag()
     {
-        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "etcd-cluster-1" };
+        EtcdTopology topology = Samples.Guide() with { InitialClusterToken = "etcd-cluster-1" };
 
         string[] lines = EtcdManifest.Write(topology, topology.Members[0]).Split('\n');
 
@@ -47,7 +47,7 @@ public sealed class EtcdManifestTests
     [Fact]
     public void A_custom_metrics_port_also_applies_to_the_probes()
     {
-        EtcdTopology topology = Samples.Page() with { MetricsPort = 2391 };
+        EtcdTopology topology = Samples.Guide() with { MetricsPort = 2391 };
 
         string manifest = EtcdManifest.Write(topology, topology.Members[0]);
 
@@ -93,7 +93,7 @@ public sealed class EtcdManifestTests
     [InlineData("v1.36.0", "latest", "feature-gates=InitialCorruptCheck=true")]
     public void Flag_names_follow_the_release_and_the_image_tag(string version, string? tag, string flag)
     {
-        EtcdTopology topology = Samples.Page(version) with { ImageTag = tag };
+        EtcdTopology topology = Samples.Guide(version) with { ImageTag = tag };
 
         Assert.Contains($"    - --{flag}\n", EtcdManifest.Write(topology, topology.Members[0]), StringComparison.Ordinal);
     }

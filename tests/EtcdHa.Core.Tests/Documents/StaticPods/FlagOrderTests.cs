@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Documents.StaticPods;
 /// <summary>The order of different flags means nothing to etcd. The order of one flag's values does, because the last value wins.</summary>
 public sealed class FlagOrderTests
 {
-    private static readonly EtcdTopology Topology = Samples.Page() with
+    private static readonly EtcdTopology Topology = Samples.Guide() with
     {
         ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("log-level", "warn"), new("log-level", "debug")],
     };
@@ -29,7 +29,7 @@ public sealed class FlagOrderTests
     [InlineData("v1.36.0", false)]
     public void The_patch_release_decides_whether_all_flags_are_sorted(string version, bool isSorted)
     {
-        EtcdTopology topology = Samples.Page(version);
+        EtcdTopology topology = Samples.Guide(version);
         string[] names = [.. ObservedPod.Read(EtcdManifest.Write(topology, topology.Members[0]))!.Flags.Select(f => f.Name)];
 
         Assert.Equal(isSorted, names.SequenceEqual(names.Order(StringComparer.Ordinal)));
@@ -54,7 +54,7 @@ public sealed class FlagOrderTests
     [Fact]
     public void A_reordered_manifest_with_multiline_flags_is_kept()
     {
-        EtcdTopology topology = Samples.Page("v1.34.4") with
+        EtcdTopology topology = Samples.Guide("v1.34.4") with
         {
             ExtraArgs = [new("cors", "a: " + string.Join(' ', Enumerable.Repeat("word", 40))), new("host-whitelist", "one\n\ntwo")],
         };
@@ -106,7 +106,7 @@ public sealed class FlagOrderTests
     [InlineData("v1.34.9", "v1.34.3")]
     public void Import_keeps_the_configured_version_when_another_patch_release_wrote_the_manifests(string configured, string writer)
     {
-        EtcdTopology written = Samples.Page(writer);
+        EtcdTopology written = Samples.Guide(writer);
         ObservedMember[] members = ManifestImportTests.Members(EtcdManifest.Write(written, written.Members[0]));
 
         EtcdTopology topology = ManifestImport.Read(members, new() { ConfiguredVersion = configured }).Topology;

@@ -17,14 +17,14 @@ public sealed class ManifestImportTests
         .. GoldenManifestTests.Public.Select(f => "public/" + f.Data),
     ];
 
-    public static TheoryData<string> OfPage => [.. All.Where(IsOfPage)];
+    public static TheoryData<string> OfGuide => [.. All.Where(IsOfGuide)];
 
-    public static TheoryData<string> OfDefaults => [.. All.Where(f => !IsOfPage(f) && !IsUnfit(f))];
+    public static TheoryData<string> OfDefaults => [.. All.Where(f => !IsOfGuide(f) && !IsNotImportable(f))];
 
-    public static TheoryData<string> Unfit => [.. All.Where(IsUnfit)];
+    public static TheoryData<string> NotImportable => [.. All.Where(IsNotImportable)];
 
     [Theory]
-    [MemberData(nameof(OfPage))]
+    [MemberData(nameof(OfGuide))]
     public void A_cluster_built_with_the_kubeadm_guide_is_imported_without_loss(string file)
     {
         ObservedMember[] members = Members(Golden.Text(file));
@@ -49,7 +49,7 @@ public sealed class ManifestImportTests
 
     // These cases have a 3.5 image with 3.6 flags, or flags that were invented to test kubeadm.
     [Theory]
-    [MemberData(nameof(Unfit))]
+    [MemberData(nameof(NotImportable))]
     public void A_manifest_with_which_etcd_cannot_start_is_refused(string file)
     {
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(Members(Golden.Text(file)), new()));
@@ -154,9 +154,9 @@ public sealed class ManifestImportTests
         Assert.Matches($"^infra0: .*'.*'.* {what} ", refusal.Message);
     }
 
-    private static bool IsOfPage(string file) => Golden.Text(file).Contains("--initial-cluster-state=", StringComparison.Ordinal);
+    private static bool IsOfGuide(string file) => Golden.Text(file).Contains("--initial-cluster-state=", StringComparison.Ordinal);
 
-    private static bool IsUnfit(string file) => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
+    private static bool IsNotImportable(string file) => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
 
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));

@@ -36,7 +36,7 @@ public sealed class PatchTests
 
     private static string Patched(string file, string text)
     {
-        EtcdTopology given = Samples.Page() with { Patches = [.. PatchFields.FromFiles([file], _ => text)] };
+        EtcdTopology given = Samples.Guide() with { Patches = [.. PatchFields.FromFiles([file], _ => text)] };
         EtcdTopology topology = TopologyRules.Validate(TopologyFile.Read(TopologyFile.Write(given), "etcd.yaml")).Topology;
         return EtcdManifest.Write(topology, topology.Members[0]);
     }

@@ -64,7 +64,7 @@ public sealed class StagedClientTests : IDisposable
         AssertInvalid(Make.Now.AddYears(20));
         AssertInvalid(Make.Now.AddDays(-1));
 
-        File.WriteAllText(_folder["infra1/pki/etcd/ca.crt"], Make.Authority().Pem);
+        File.WriteAllText(_folder["infra1/pki/etcd/ca.crt"], Make.Ca().Pem);
         AssertInvalid();
     }
 

@@ -25,7 +25,7 @@ public sealed class BackupScheduleTests
     [InlineData("Ok Ok Missing", 13, EtcdBackupScheduleState.Missing)]
     public void The_schedule_is_Ok_only_if_all_hosts_are_Ok_and_the_last_backup_is_recent(string hosts, int? hoursAgo, EtcdBackupScheduleState state)
     {
-        EtcdTopology topology = Samples.Page();
+        EtcdTopology topology = Samples.Guide();
         var schedule = new EtcdBackupSchedule
         {
             Topology = topology,
@@ -72,11 +72,11 @@ public sealed class BackupScheduleTests
         cluster.Host.Write(wal, "");
         File.WriteAllBytes(cluster.Host[wal], WalBytes.Head);
         cluster.Host.Write($"{BackupScript.Folder}/c-2026-12-23T080000Z-r2.db", "old");
-        Assert.Null((await LookAsync()).LastBackup);
+        Assert.Null((await ObserveAsync()).LastBackup);
         cluster.Host.Write($"{BackupScript.Folder}/{EtcdIds.Hex(WalBytes.Ids.ClusterId)}-2025-12-23T080000Z-r1.db", "new");
-        Assert.Equal(2025, (await LookAsync()).LastBackup?.Year);
+        Assert.Equal(2025, (await ObserveAsync()).LastBackup?.Year);
 
-        Task<EtcdBackupSchedule> LookAsync()
+        Task<EtcdBackupSchedule> ObserveAsync()
             => BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, TestContext.Current.CancellationToken);
     }
 }

@@ -242,17 +242,17 @@ public sealed class ClusterBackupTests : IDisposable
     public async Task Host_backups_are_copied_once_newest_first_and_a_damaged_backup_is_reported()
     {
         await using TestCluster cluster = await StartAsync();
-        Assert.Equal("ScheduledBackupNotFound", (await Assert.ThrowsAsync<EtcdClusterException>(() => BringAsync(cluster, 1))).ErrorId);
+        Assert.Equal("ScheduledBackupNotFound", (await Assert.ThrowsAsync<EtcdClusterException>(() => DownloadAsync(cluster, 1))).ErrorId);
         Save(cluster.Host, "c-2026-12-22T080000Z-r1.db", Data);
         Save(cluster["infra1"], "c-2026-12-23T080000Z-r2.db", [.. Data[..^1], (byte)~Data[^1]]);
         Save(cluster["infra1"], "notes.db", Data);
 
         // The newest backup is damaged, so the download continues until it has a valid one.
-        EtcdBackup newest = (await BringAsync(cluster, 1))[0];
+        EtcdBackup newest = (await DownloadAsync(cluster, 1))[0];
         Assert.Equal(("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)), (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
         Wording.Approve(_warnings);
 
-        IReadOnlyList<EtcdBackup> all = await BringAsync(cluster, 9);
+        IReadOnlyList<EtcdBackup> all = await DownloadAsync(cluster, 9);
         Assert.Equal([newest.Path, all[1].Path], BackupFiles.FindIn(_files.Path).Select(b => b.Path));
         Assert.Equal((true, true, EtcdSnapshotHashCheck.Match), (all[1].IsVerified, all[1].IsComplete, all[1].Snapshot.HashCheck));
         Assert.Equal(Data, File.ReadAllBytes(all[1].Path));
@@ -271,15 +271,15 @@ public sealed class ClusterBackupTests : IDisposable
         Save(cluster["infra1"], "c-2099-01-02T080000Z-r82.db", Data);
 
         cluster["infra1"].Install("tail", "exit 1");
-        EtcdBackup latest = Assert.Single(await BringAsync(cluster, 9));
+        EtcdBackup latest = Assert.Single(await DownloadAsync(cluster, 9));
         Assert.Equal((own, 2026), (latest.ClusterId, latest.Time.Year));
         Assert.Equal(["infra1", "infra1"], _failed);
 
         cluster["infra1"].Uninstall("tail");
         _warnings.Clear();
-        Assert.Equal([own, own], (await BringAsync(cluster, 2)).Select(b => b.ClusterId));
+        Assert.Equal([own, own], (await DownloadAsync(cluster, 2)).Select(b => b.ClusterId));
         Assert.Empty(_warnings);
-        Assert.Equal([own, own, "c"], (await BringAsync(cluster, 3)).Select(b => b.ClusterId));
+        Assert.Equal([own, own, "c"], (await DownloadAsync(cluster, 3)).Select(b => b.ClusterId));
         Wording.Approve(Assert.Single(_warnings));
     }
 
@@ -288,10 +288,10 @@ public sealed class ClusterBackupTests : IDisposable
     {
         await using TestCluster cluster = await StartAsync();
         Save(cluster.Host, $"c-2026-12-23T080000Z-r{Known.Revision}.db", Data);
-        EtcdBackup earlier = Assert.Single(await BringAsync(cluster, 1));
+        EtcdBackup earlier = Assert.Single(await DownloadAsync(cluster, 1));
         Save(cluster.Host, $"c-2026-12-23T080000Z-r{Known.Revision + 1}.db", Data);
 
-        Assert.NotEqual(earlier.Path, (await BringAsync(cluster, 1))[0].Path);
+        Assert.NotEqual(earlier.Path, (await DownloadAsync(cluster, 1))[0].Path);
     }
 
     private static void Save(TestHost host, string name, byte[] data)
@@ -300,11 +300,11 @@ public sealed class ClusterBackupTests : IDisposable
         File.WriteAllBytes(host[$"{BackupScript.Folder}/{name}"], data);
     }
 
-    private async Task<IReadOnlyList<EtcdBackup>> BringAsync(TestCluster cluster, int count)
+    private async Task<IReadOnlyList<EtcdBackup>> DownloadAsync(TestCluster cluster, int count)
     {
-        List<EtcdBackup> brought = [];
-        await Work(cluster, Health()).DownloadAsync(_files.Path, count, brought.Add, TestContext.Current.CancellationToken);
-        return brought;
+        List<EtcdBackup> downloaded = [];
+        await Work(cluster, Health()).DownloadAsync(_files.Path, count, downloaded.Add, TestContext.Current.CancellationToken);
+        return downloaded;
     }
 
     private static FakeHealth Health(Func<Stream, Task>? snapshot = null) => new()

@@ -114,7 +114,7 @@ public sealed class SnapshotBootTests : IDisposable
             case $program in /work/*) program=.${program#/work} ;; *) program={{Path.GetDirectoryName(TestEtcdCluster.EtcdctlPath)}}/$program ;; esac
             exec env -i ETCDCTL_API=3 "$program" "$@"
             """);
-        EtcdTopology topology = Samples.Page() with { DataDirectory = etcd.DataDirectory(0) };
+        EtcdTopology topology = Samples.Guide() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
             file, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(file)), hasChecksum: true, progress, TestContext.Current.CancellationToken);

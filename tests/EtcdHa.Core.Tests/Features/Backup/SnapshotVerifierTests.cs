@@ -14,7 +14,7 @@ public sealed class SnapshotVerifierTests
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         EtcdSnapshot snapshot = SnapshotVerifier.Read(Golden.PathOf("snapshots/3.5.30/snapshot.db"), token) with { IsAuthEnabled = true };
-        EtcdTopology topology = Samples.Page();
+        EtcdTopology topology = Samples.Guide();
         await using var hosts = new ClusterHosts(
             new FakeSshConnector(_ => throw new InvalidOperationException("A host was asked.")), _ => TestHost.Target);
 

@@ -61,7 +61,7 @@ public sealed class CaRotatorTests
     public async Task A_refused_rotation_does_not_replace_the_record_of_an_earlier_operation()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
-        await cluster.EndAuthorityAsync();
+        await cluster.ExpireCaAsync();
 
         // The host's CA has expired, and the staging folder has the CA of another cluster.
         Directory.Delete(cluster.StagingPath, recursive: true);

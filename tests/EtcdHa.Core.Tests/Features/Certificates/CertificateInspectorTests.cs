@@ -30,7 +30,7 @@ public sealed class CertificateInspectorTests : IDisposable
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1);
         await using TestHost host = await HostAsync(etcd.Addresses[0]);
 
-        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd));
+        EtcdCertificateStatus[] rows = await InspectAsync(host, TopologyOf(etcd));
 
         EtcdCertificateStatus file = Of(rows, EtcdCertificateSource.Host, "etcd/server");
         EtcdCertificateStatus served = Of(rows, EtcdCertificateSource.Served, "etcd/server");
@@ -51,7 +51,7 @@ public sealed class CertificateInspectorTests : IDisposable
         File.WriteAllText(etcd.PathOf("peer0.crt"), certificate);
         await using TestHost host = await TestHost.CreateAsync();
 
-        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd));
+        EtcdCertificateStatus[] rows = await InspectAsync(host, TopologyOf(etcd));
 
         Assert.Equal(EtcdCertificateState.Expired, Of(rows, EtcdCertificateSource.Served, "etcd/peer").State);
         Assert.Equal(-1, Of(rows, EtcdCertificateSource.Served, "etcd/peer").DaysLeft);
@@ -69,7 +69,7 @@ public sealed class CertificateInspectorTests : IDisposable
         string key = File.ReadAllText(etcd.PathOf("server0.key")) + "\n";
         File.WriteAllText(etcd.PathOf("server0.crt"), key + File.ReadAllText(etcd.PathOf("server0.crt")) + "\n" + key);
 
-        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd), directFirst);
+        EtcdCertificateStatus[] rows = await InspectAsync(host, TopologyOf(etcd), directFirst);
 
         EtcdCertificateStatus server = Of(rows, EtcdCertificateSource.Host, "etcd/server");
         Assert.Equal((etcd.PathOf("server0.crt"), true, 1), (server.Path, server.HasMatchingKey, server.CertificateCount));
@@ -97,7 +97,7 @@ public sealed class CertificateInspectorTests : IDisposable
         string[] words = fault.Replace("{server}", host[Pki + "etcd/server.key"], StringComparison.Ordinal).Split(' ');
         TestHost.Run(words[0], [.. words[1..], host[Pki + name]]);
 
-        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf("127.0.0.1") with { ClientPort = 1, PeerPort = 2 });
+        EtcdCertificateStatus[] rows = await InspectAsync(host, TopologyOf("127.0.0.1") with { ClientPort = 1, PeerPort = 2 });
 
         EtcdCertificateStatus row = Assert.Single(rows, r => r.Source == EtcdCertificateSource.Host && r.State != EtcdCertificateState.Ok);
         EtcdCertificateFinding finding = Assert.Single(row.Findings);
@@ -115,7 +115,7 @@ public sealed class CertificateInspectorTests : IDisposable
         host.Install("ip", "echo '10.0.0.7 via 10.9.0.1 dev eth1 src 10.9.0.6 uid 0 '");
         EtcdTopology topology = TopologyOf("127.0.0.1");
 
-        EtcdCertificateStatus[] rows = await LookAsync(host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
+        EtcdCertificateStatus[] rows = await InspectAsync(host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
 
         EtcdCertificateFinding finding = Assert.Single(Of(rows, EtcdCertificateSource.Host, "etcd/peer").Findings);
         Assert.Equal(EtcdCertificateState.PeerAddressNotInSan, finding.State);
@@ -141,7 +141,7 @@ public sealed class CertificateInspectorTests : IDisposable
             """);
         List<EtcdCertificateStatus> rows = [];
 
-        await Look(host).InspectApiServerAsync(Place(TopologyOf("127.0.0.1")), TestHost.Target, rows.Add);
+        await Inspector(host).InspectApiServerAsync(Place(TopologyOf("127.0.0.1")), TestHost.Target, rows.Add);
 
         Assert.Equal([Pki + "etcd/ca.crt", "/etc/other/client.pem"], rows.Select(r => r.Path));
         Assert.Equal((EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true), (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasMatchingKey));
@@ -188,12 +188,12 @@ public sealed class CertificateInspectorTests : IDisposable
     private static EtcdCertificateStatus Place(EtcdTopology topology)
         => new() { Topology = topology, Member = topology.Members[0], Source = default, Name = "", Path = "" };
 
-    private static CertificateInspector Look(TestHost host) => new(host.Connector, Review, OperationLog.Silent, TestContext.Current.CancellationToken);
+    private static CertificateInspector Inspector(TestHost host) => new(host.Connector, Review, OperationLog.Silent, TestContext.Current.CancellationToken);
 
-    private static async Task<EtcdCertificateStatus[]> LookAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
+    private static async Task<EtcdCertificateStatus[]> InspectAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
     {
         ConcurrentQueue<EtcdCertificateStatus> rows = [];
-        await Look(host).InspectMemberAsync(Place(topology), () => TestHost.Target, directFirst, rows.Enqueue);
+        await Inspector(host).InspectMemberAsync(Place(topology), () => TestHost.Target, directFirst, rows.Enqueue);
         return [.. rows];
     }
 

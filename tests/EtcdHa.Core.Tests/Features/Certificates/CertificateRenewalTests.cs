@@ -191,7 +191,7 @@ public sealed class CertificateRenewalTests
     public async Task Fault13_A_rotation_replaces_an_expired_CA_and_all_members_become_healthy()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
-        await cluster.EndAuthorityAsync();
+        await cluster.ExpireCaAsync();
 
         EtcdOperation rotation = await cluster.RunAsync(context => new CaRotationProcedure(context, new()));
 
@@ -213,10 +213,10 @@ public sealed class CertificateRenewalTests
         await cluster.Folder.Requests(cluster.Topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
 
         // The staged certificates are those of the host, so new keys and CSRs are created. They are kept until they are signed.
-        MemberRenewal found = await cluster.LookAsync();
+        MemberRenewal found = await cluster.ObserveRenewalAsync();
         Assert.Equal(RenewalSource.Requests, found.Source);
         Assert.All(await cluster.RequestAsync(found), r => Assert.Equal(EtcdChange.Updated, r.Status));
-        found = await cluster.LookAsync();
+        found = await cluster.ObserveRenewalAsync();
         Assert.All(await cluster.RequestAsync(found), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(old, cluster.SerialOf(0, "etcd/server"));
         await cluster.RequireHealthyAsync(key);

@@ -16,8 +16,8 @@ public sealed class ClientFilesTests
     private const string Pki = "/etc/kubernetes/pki";
 
     private static readonly EtcdTopology Cluster = Make.Topology() with { CertificatesDirectory = "/etc/etcd-pki" };
-    private static readonly PemWithKey Authority = Make.Authority();
-    private static readonly StagedClient Client = MakeClient(Authority);
+    private static readonly PemWithKey Ca = Make.Ca();
+    private static readonly StagedClient Client = MakeClient(Ca);
 
     [Fact]
     public async Task Exactly_three_files_are_copied_with_their_modes_and_a_second_copy_changes_nothing()
@@ -60,7 +60,7 @@ public sealed class ClientFilesTests
     public async Task A_control_plane_host_with_another_etcd_CA_is_refused_before_a_file_is_written()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write(Pki + "/etcd/ca.crt", Make.Authority().Pem);
+        host.Write(Pki + "/etcd/ca.crt", Make.Ca().Pem);
         string before = host.Snapshot();
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
@@ -79,7 +79,7 @@ public sealed class ClientFilesTests
         await CopyAsync(host);
 
         EtcdClientFiles renewed = await ClientFilesCopier.CopyAsync(
-            host.Session, Cluster, MakeClient(Authority, DateTimeOffset.UtcNow) with { WrittenAt = DateTimeOffset.UtcNow }, Pki, replaceCa: false,
+            host.Session, Cluster, MakeClient(Ca, DateTimeOffset.UtcNow) with { WrittenAt = DateTimeOffset.UtcNow }, Pki, replaceCa: false,
             new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
         Assert.Equal(EtcdChange.Updated, renewed.Status);

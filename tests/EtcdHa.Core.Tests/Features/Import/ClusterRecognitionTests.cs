@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Tests.Features.Import;
 /// <summary>Which cluster a refresh follows. The stale topology knows the cluster ID a1, the UID "prod" and the CA "ours".</summary>
 public sealed class ClusterRecognitionTests
 {
-    private static readonly Dictionary<string, string> Authorities =
-        new[] { "ours", "theirs", "rotated" }.ToDictionary(name => name, _ => Make.Authority().Pem);
+    private static readonly Dictionary<string, string> Cas =
+        new[] { "ours", "theirs", "rotated" }.ToDictionary(name => name, _ => Make.Ca().Pem);
 
     // Each host is "member name/cluster ID/CA/recorded UID", or "-" if it is wiped or down.
     [Theory]
@@ -41,16 +41,16 @@ public sealed class ClusterRecognitionTests
 
     private static string? Identify(string hosts, string? named)
     {
-        EtcdTopology stale = Samples.Page() with { ClusterId = "a1", ClusterUid = "prod" };
+        EtcdTopology stale = Samples.Guide() with { ClusterId = "a1", ClusterUid = "prod" };
         IEnumerable<SurveyedCluster> clusters = hosts.Split(' ').Zip(stale.Members).Where(h => h.First != "-")
             .Select(h => Host(h.Second, h.First.Split('/'))).GroupBy(h => h.ClusterId!)
             .Select(same => new SurveyedCluster(same.Key, same.First().Identity.Uid, [.. same], HasQuorum: false));
-        return ClusterRecognition.Identify(stale, ClusterIdentity.Of(stale, new(Authorities["ours"], default)), clusters, named)?.Id;
+        return ClusterRecognition.Identify(stale, ClusterIdentity.Of(stale, new(Cas["ours"], default)), clusters, named)?.Id;
     }
 
     private static ObservedHost Host(EtcdMember via, string[] facts) => new(via, "host", "", EtcdCommandLine.Read([$"--name={facts[0]}"], [], []))
     {
-        Certificates = new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authorities[facts[2]] },
+        Certificates = new Dictionary<string, string> { [KubeadmCertificates.CaName] = Cas[facts[2]] },
         ClusterId = facts[1],
         Records = facts[3].Length == 0 ? [] : [new(facts[1], facts[3], 1)],
     };

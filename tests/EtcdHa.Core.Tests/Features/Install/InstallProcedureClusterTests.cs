@@ -63,7 +63,7 @@ public sealed class InstallProcedureClusterTests
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (question, m) => question == 0 || m.Name != "infra2" });
+        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (query, m) => query == 0 || m.Name != "infra2" });
 
         Assert.Equal(["infra2"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
@@ -227,7 +227,7 @@ public sealed class InstallProcedureClusterTests
         var health = new FakeHealth
         {
             IsHealthy = (_, member) => member.Name != "infra2",
-            Says = row => row with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plan.Topology)) },
+            EditRow = row => row with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plan.Topology)) },
         };
 
         await Assert.ThrowsAsync<EtcdTimeoutException>(() => cluster.RunAsync(plan, health: health));

@@ -21,7 +21,7 @@ public sealed class InstallerTests
         await using TestCluster cluster = await CreateAsync(1);
         string id = EtcdIds.Hex(EtcdIds.ClusterId(cluster.Topology));
 
-        cluster.Topology = (await InstallAsync(cluster, new FakeHealth { Says = row => row with { ClusterId = id } })).Topology;
+        cluster.Topology = (await InstallAsync(cluster, new FakeHealth { EditRow = row => row with { ClusterId = id } })).Topology;
 
         Assert.Equal((id, id), (cluster.Topology.ClusterId, TopologyStore.ReadStaged(cluster.StagingPath).ClusterId));
         Assert.True(InitialClusterState.IsNew(cluster.Host.Read(MemberSteps.ManifestPath)));
@@ -78,7 +78,7 @@ public sealed class InstallerTests
     {
         await using TestCluster cluster = await CreateAsync(1);
 
-        EtcdOperation run = await InstallAsync(cluster, new FakeHealth { Says = row => row with { Healthy = false, Alarms = [alarm] } });
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth { EditRow = row => row with { Healthy = false, Alarms = [alarm] } });
 
         Assert.Equal(expected, run.Outcome);
         Assert.Equal(alarm == "NOSPACE", _warnings.Any(warning => warning.Contains("NOSPACE", StringComparison.Ordinal)

@@ -20,7 +20,7 @@ public sealed class MemberFilesTests
 
     private static readonly EtcdTopology Cluster = Make.Topology();
     private static readonly EtcdMember Member = Cluster.Members[0];
-    private static readonly PemWithKey Authority = Make.Authority();
+    private static readonly PemWithKey Ca = Make.Ca();
     private static readonly IReadOnlyList<StagedFile> Staged = MakeSet();
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class MemberFilesTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
-        host.Write(Pki + "etcd/server.crt", Make.Leaf(Authority, Make.Profile("etcd/server")).Pem);
+        host.Write(Pki + "etcd/server.crt", Make.Leaf(Ca, Make.Profile("etcd/server")).Pem);
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host);
 
@@ -122,9 +122,9 @@ public sealed class MemberFilesTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
-        host.Write(Pki + "etcd/peer.crt", Make.Leaf(Make.Authority(), Make.Profile("etcd/peer")).Pem);
-        host.Write(Pki + "etcd/server.crt", Make.Leaf(Authority, Make.Profile("etcd/server", Cluster.Members[1])).Pem);
-        host.Write(Pki + "apiserver-etcd-client.crt", Make.Leaf(Authority, Make.Profile("apiserver-etcd-client"), validity: TimeSpan.FromHours(1)).Pem);
+        host.Write(Pki + "etcd/peer.crt", Make.Leaf(Make.Ca(), Make.Profile("etcd/peer")).Pem);
+        host.Write(Pki + "etcd/server.crt", Make.Leaf(Ca, Make.Profile("etcd/server", Cluster.Members[1])).Pem);
+        host.Write(Pki + "apiserver-etcd-client.crt", Make.Leaf(Ca, Make.Profile("apiserver-etcd-client"), validity: TimeSpan.FromHours(1)).Pem);
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, now: Make.Now.AddDays(1));
 
@@ -230,7 +230,7 @@ public sealed class MemberFilesTests
     public async Task A_host_with_another_CA_is_refused_unless_it_is_to_be_replaced()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write(Pki + "etcd/ca.crt", Make.Authority().Pem);
+        host.Write(Pki + "etcd/ca.crt", Make.Ca().Pem);
         string before = host.Snapshot();
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
@@ -293,10 +293,10 @@ public sealed class MemberFilesTests
 
     private static List<StagedFile> MakeSet()
     {
-        List<StagedFile> files = [File("etcd/ca", Authority, ".crt"), File("etcd/ca", Authority, ".key")];
+        List<StagedFile> files = [File("etcd/ca", Ca, ".crt"), File("etcd/ca", Ca, ".key")];
         foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(Cluster, Member))
         {
-            PemWithKey leaf = Make.Leaf(Authority, profile);
+            PemWithKey leaf = Make.Leaf(Ca, profile);
             files.Add(File(profile.Name, leaf, ".crt"));
             files.Add(File(profile.Name, leaf, ".key"));
         }
@@ -311,18 +311,18 @@ public sealed class MemberFilesTests
         "/staging",
         true,
         Encoding.ASCII.GetBytes(Config),
-        Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes(Authority.Pem))).ToLowerInvariant(),
+        Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes(Ca.Pem))).ToLowerInvariant(),
         Staged.Where(f => StagedFile.IsKeyPath(f.RelativePath)).ToDictionary(
             f => f.RelativePath,
             f => new StagedKey(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(), CertificateKey.FromPem(f.Content.Span))));
 
     private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceCa = false) => MemberFilesCopier.CopyAsync(
-        host.Session, TestHost.Site(Cluster), MemberSteps.MemberFiles(Cluster, Cluster.Members[0], PlannedFile.Of(Staged), Config, new(default)), replaceCa, new StepTools(OperationLog.Silent),
+        host.Session, TestHost.FirstMember(Cluster), MemberSteps.MemberFiles(Cluster, Cluster.Members[0], PlannedFile.Of(Staged), Config, new(default)), replaceCa, new StepTools(OperationLog.Silent),
         TestContext.Current.CancellationToken);
 
     private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)
     {
-        HostQuery<IReadOnlyList<CheckedFile>> query = MemberFilesChecker.Query(TestHost.Site(Cluster), expected ?? Expected(), now ?? Make.Now);
+        HostQuery<IReadOnlyList<CheckedFile>> query = MemberFilesChecker.Query(TestHost.FirstMember(Cluster), expected ?? Expected(), now ?? Make.Now);
         return [.. (await host.Session.QueryAsync(query, TestContext.Current.CancellationToken)).Select(f => f.Row)];
     }
 }

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 public sealed class MembershipDifferencesTests
 {
-    private static readonly EtcdTopology Topology = Samples.Page();
+    private static readonly EtcdTopology Topology = Samples.Guide();
 
     [Fact]
     public void The_members_of_the_topology_are_no_difference() => Assert.Empty(Find(Member("infra0", 6), Member("infra1", 7), Member("infra2", 8)));

@@ -8,11 +8,11 @@ public sealed class PlanDriftTests
 {
     private const string Restart = "etcd on infra0 restarts; 4 of 5 stay healthy, quorum 3";
 
-    private static EtcdMember Member { get; } = Samples.Page().Members[0];
+    private static EtcdMember Member { get; } = Samples.Guide().Members[0];
 
     private static EtcdPlan Now { get; } = new()
     {
-        Topology = Samples.Page(),
+        Topology = Samples.Guide(),
         StagingPath = "/staging",
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,

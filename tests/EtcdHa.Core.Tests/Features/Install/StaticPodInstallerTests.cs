@@ -27,7 +27,7 @@ public sealed class StaticPodInstallerTests
 
         Assert.Equal((EtcdChange.Created, EtcdChange.Unchanged), (first.Status, second.Status));
         Assert.Equal(before, host.Snapshot());
-        Assert.Equal(EtcdManifest.Write(Samples.Page(), Samples.Page().Members[0]), host.Read(MemberSteps.ManifestPath));
+        Assert.Equal(EtcdManifest.Write(Samples.Guide(), Samples.Guide().Members[0]), host.Read(MemberSteps.ManifestPath));
         Assert.Equal("0:0 600 regular file", host.Stat(MemberSteps.ManifestPath));
         Assert.Equal("0:0 700 directory", host.Stat("/etc/kubernetes/manifests"));
         Assert.Equal("0:0 700 directory", host.Stat("/var/lib/etcd"));
@@ -160,6 +160,6 @@ public sealed class StaticPodInstallerTests
 
     private Task<EtcdStaticPod> InstallAsync(TestHost host, ExpectedFiles? expected = null, EtcdManifestGenerator generator = EtcdManifestGenerator.Native)
         => StaticPodInstaller.InstallAsync(
-            host.Session, TestHost.Site(Samples.Page()), expected, generator, new StepTools(new OperationLog(_ => { }, _warnings.Add)),
+            host.Session, TestHost.FirstMember(Samples.Guide()), expected, generator, new StepTools(new OperationLog(_ => { }, _warnings.Add)),
             TestContext.Current.CancellationToken);
 }

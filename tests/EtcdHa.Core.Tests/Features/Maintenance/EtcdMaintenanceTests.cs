@@ -22,7 +22,7 @@ public sealed class EtcdMaintenanceTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             // One key is overwritten repeatedly, so almost all of the database is history.
             EtcdClusterException full = await Assert.ThrowsAsync<EtcdClusterException>(async () =>
@@ -59,7 +59,7 @@ public sealed class EtcdMaintenanceTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (_, etcd, quorumGuard, _) =>
+        await cluster.RunMaintenanceAsync(async (_, etcd, quorumGuard, _) =>
         {
             string path = Path.Combine(cluster.StagingPath, "empty.db");
             EtcdSnapshot snapshot = await SnapshotDownload.SaveAsync(etcd, topology, topology.Members[0], path, null, Token);
@@ -76,7 +76,7 @@ public sealed class EtcdMaintenanceTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("/registry/pods/a", 10), Token);
             EtcdOperationError? still = null;
@@ -105,7 +105,7 @@ public sealed class EtcdMaintenanceTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: "--experimental-corrupt-check-time=1s");
         EtcdTopology topology = cluster.Topology;
-        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("a", 100), Token);
             Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));

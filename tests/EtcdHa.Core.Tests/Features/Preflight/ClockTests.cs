@@ -5,20 +5,20 @@ namespace EtcdHa.Core.Tests.Features.Preflight;
 
 public sealed class ClockTests
 {
-    private static readonly DateTimeOffset Asked = DateTimeOffset.FromUnixTimeSeconds(1_764_150_000);
+    private static readonly DateTimeOffset QueriedAt = DateTimeOffset.FromUnixTimeSeconds(1_764_150_000);
 
     [Fact]
     public void Fault08_The_clock_offset_is_corrected_for_the_round_trip_time()
     {
         // The host is 10 s ahead; 0.25 s there, 3 s at work, 0.25 s back.
-        ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(3.5), ["1764150010.250000000", "1764150013.250000000"]);
+        ClockSample? sample = ClockSample.Of(QueriedAt, QueriedAt.AddSeconds(3.5), ["1764150010.250000000", "1764150013.250000000"]);
         Assert.Equal(new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(0.25)), sample);
     }
 
     [Fact]
     public void Fault08_Asymmetric_latency_stays_within_the_uncertainty_of_the_offset()
     {
-        ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(4), ["1764150003.000000000", "1764150004.000000000"]);
+        ClockSample? sample = ClockSample.Of(QueriedAt, QueriedAt.AddSeconds(4), ["1764150003.000000000", "1764150004.000000000"]);
         Assert.Equal(new(TimeSpan.FromSeconds(1.5), TimeSpan.FromSeconds(1.5)), sample);
         Assert.All(ClockCheck.Evaluate([sample, At(0), At(0)]).SelectMany(r => r), r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
     }
@@ -29,7 +29,7 @@ public sealed class ClockTests
     [InlineData("1764150000")]
     public void A_time_without_a_fraction_adds_half_a_second_of_uncertainty(string time)
     {
-        ClockSample? sample = ClockSample.Of(Asked, Asked.AddSeconds(1), [time, time]);
+        ClockSample? sample = ClockSample.Of(QueriedAt, QueriedAt.AddSeconds(1), [time, time]);
         Assert.Equal(new(TimeSpan.Zero, TimeSpan.FromSeconds(1)), sample);
     }
 
@@ -38,7 +38,7 @@ public sealed class ClockTests
     [InlineData("", "")]
     [InlineData("now", "now")]
     [InlineData("99999999999999999", "1")]
-    public void Missing_or_invalid_times_give_no_sample(params string[] times) => Assert.Null(ClockSample.Of(Asked, Asked, times));
+    public void Missing_or_invalid_times_give_no_sample(params string[] times) => Assert.Null(ClockSample.Of(QueriedAt, QueriedAt, times));
 
     [Fact]
     public void Fault08_Only_the_host_whose_clock_is_ten_minutes_ahead_fails()

@@ -46,9 +46,9 @@ public sealed class DiskCheckTests
     [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Operation not permitted", EtcdCheckSeverity.Error)]
     [InlineData("sh: 1: printf: I/O error", EtcdCheckSeverity.Error)]
     [InlineData("failed", EtcdCheckSeverity.Error)]
-    public void Fault05_A_path_that_is_not_writable_is_an_error_with_a_remedy(string said, EtcdCheckSeverity severity)
+    public void Fault05_A_path_that_is_not_writable_is_an_error_with_a_remedy(string reported, EtcdCheckSeverity severity)
     {
-        CheckResult result = new WritablePathCheck().Evaluate(Subject(), Facts($"writable|{said}|/etc/kubernetes")).Single(r => r.Target == "/etc/kubernetes");
+        CheckResult result = new WritablePathCheck().Evaluate(Subject(), Facts($"writable|{reported}|/etc/kubernetes")).Single(r => r.Target == "/etc/kubernetes");
         ApproveFinding(severity, Line(result));
         Wording.Approve(result.Remedy);
     }

@@ -22,7 +22,7 @@ internal static class HostCheckSamples
     /// <summary>infra0 of the kubeadm guide's cluster, with Kubernetes 1.33 and a token.</summary>
     public static PreflightSubject Subject(PreflightOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
     {
-        EtcdTopology topology = Samples.Page("v1.33.13") with { InitialClusterToken = "this-build" };
+        EtcdTopology topology = Samples.Guide("v1.33.13") with { InitialClusterToken = "this-build" };
         topology = change?.Invoke(topology) ?? topology;
         return new(topology, topology.Members[0], Host, expected ?? NoStaging, options ?? new(), Make.Now);
     }

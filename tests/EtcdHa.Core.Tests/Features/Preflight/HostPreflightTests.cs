@@ -123,7 +123,7 @@ public sealed class HostPreflightTests : PreflightTest
     public async Task Fault14_The_CA_of_another_cluster_is_an_error_and_missing_certificate_files_are_a_warning()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write("/etc/kubernetes/pki/etcd/ca.crt", Make.Authority().Pem);
+        host.Write("/etc/kubernetes/pki/etcd/ca.crt", Make.Ca().Pem);
         EtcdTopology cluster = NewCluster();
 
         EtcdHostCheck[] rows = Of(

@@ -85,7 +85,7 @@ public sealed class NetworkCheckTests
     [InlineData("no-tool|", true, EtcdCheckSeverity.Information)]
     public void Fault16_A_blocked_port_of_another_member_is_an_error(string answer, bool? isListening, EtcdCheckSeverity severity)
     {
-        EtcdTopology topology = Samples.Page();
+        EtcdTopology topology = Samples.Guide();
         CheckResult result = Assert.Single(ReachabilityCheck.Evaluate(
             Answer($"reach|infra1:2379|0|\nreach|infra1:2380|{answer}"), topology.Members[0], [new(topology.Members[1], 2380, isListening)]));
         Assert.Equal("infra1:2380", result.Target);
@@ -95,7 +95,7 @@ public sealed class NetworkCheckTests
     [Fact]
     public void Fault16_The_remedy_names_the_port_and_both_hosts_and_a_missing_result_is_a_warning()
     {
-        EtcdMember[] members = [.. Samples.Page().Members];
+        EtcdMember[] members = [.. Samples.Guide().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
         Wording.Approve(results[0].Remedy);
         ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));

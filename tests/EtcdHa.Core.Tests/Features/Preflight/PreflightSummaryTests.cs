@@ -23,8 +23,8 @@ public sealed class PreflightSummaryTests
 
     private static EtcdHostCheck Check(int member, EtcdCheckSeverity severity) => new()
     {
-        Topology = Samples.Page(),
-        Member = Samples.Page().Members[member],
+        Topology = Samples.Guide(),
+        Member = Samples.Guide().Members[member],
         HostName = "host",
         Check = EtcdHostCheckKind.Swap,
         Severity = severity,

@@ -20,7 +20,7 @@ public abstract class PreflightTest
     {
         string net = $"127.{RandomNumberGenerator.GetInt32(16, 250)}.{RandomNumberGenerator.GetInt32(1, 250)}";
         int port = FreePort();
-        return Samples.Page("v1.33.13") with
+        return Samples.Guide("v1.33.13") with
         {
             Members = [new("infra0", net + ".2"), new("infra1", net + ".3")],
             InitialClusterToken = "this-build",

@@ -30,7 +30,7 @@ public sealed class ClusterRestoreTests
         }
 
         // These hosts do not pass the preflight checks, so the test calls the checks and the first action itself.
-        await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
+        await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             var context = new ClusterContext(cluster.Topology, cluster.StagingPath, hosts, health) { Events = events };
             using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
@@ -70,7 +70,7 @@ public sealed class ClusterRestoreTests
     [Fact]
     public void The_restored_cluster_lists_the_planned_members_and_no_others()
     {
-        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "new" };
+        EtcdTopology topology = Samples.Guide() with { InitialClusterToken = "new" };
         EtcdQuorumMember[] all =
         [
             .. topology.Members.Reverse().Select(m => new EtcdQuorumMember

@@ -14,7 +14,7 @@ public sealed class DataRestorerTests
 {
     private const string Folder = "/var/lib/etcd/restore";
 
-    private static readonly EtcdTopology Topology = Samples.Page() with { InitialClusterToken = "new" };
+    private static readonly EtcdTopology Topology = Samples.Guide() with { InitialClusterToken = "new" };
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -91,7 +91,7 @@ public sealed class DataRestorerTests
         Assert.False(Directory.Exists(host[Folder]));
     }
 
-    private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.Site(topology ?? Topology));
+    private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.FirstMember(topology ?? Topology));
 
     private static string Of(string content) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 }

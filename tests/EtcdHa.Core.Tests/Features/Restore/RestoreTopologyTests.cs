@@ -20,7 +20,7 @@ public sealed class RestoreTopologyTests
             IdentityAgent = folder["lost-agent"],
         };
         File.WriteAllText(folder["key"], "");
-        File.WriteAllText(Path.Combine(files, "topology.yaml"), TopologyFile.Write(Samples.Page() with { Ssh = ssh }));
+        File.WriteAllText(Path.Combine(files, "topology.yaml"), TopologyFile.Write(Samples.Guide() with { Ssh = ssh }));
         List<string> warnings = [];
 
         EtcdSshSettings usable = RestoreTopology.SavedWith(folder["backup.db"], warnings.Add).Ssh;

@@ -45,11 +45,11 @@ public sealed class ClusterStatusTests
     [InlineData("TTL", Unknown, 0)]
     [InlineData("N??", Unknown, 0)]
     [InlineData("???", Unknown, 0)]
-    public void The_state_and_the_fault_tolerance_follow_from_the_number_of_healthy_members(string members, EtcdClusterState state, int spare)
+    public void The_state_and_the_fault_tolerance_follow_from_the_number_of_healthy_members(string members, EtcdClusterState state, int faultTolerance)
     {
         EtcdClusterStatus status = Status(members);
 
-        Assert.Equal((state, spare), (status.State, status.FaultTolerance));
+        Assert.Equal((state, faultTolerance), (status.State, status.FaultTolerance));
         Assert.Equal(state == Ok, status.Reason.Length == 0);
     }
 

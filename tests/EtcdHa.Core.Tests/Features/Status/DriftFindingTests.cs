@@ -124,6 +124,6 @@ public sealed class DriftFindingTests
     {
         Certificates = host.Certificates.ToDictionary(
             file => file.Key,
-            file => file.Key == KubeadmCertificates.CaName ? file.Value with { Pem = file.Value.Pem + Make.Authority().Pem } : file.Value),
+            file => file.Key == KubeadmCertificates.CaName ? file.Value with { Pem = file.Value.Pem + Make.Ca().Pem } : file.Value),
     });
 }

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Features.Status;
 /// <summary>The status of clusters as other programs read it.</summary>
 public sealed partial class StatusReportTests
 {
-    private static readonly EtcdClusterStatus Right = ClusterStatusTests.Status("SSS", "production");
+    private static readonly EtcdClusterStatus Healthy = ClusterStatusTests.Status("SSS", "production");
 
     [Theory]
     [InlineData("", 3, "UNKNOWN")]
@@ -34,9 +34,9 @@ public sealed partial class StatusReportTests
     {
         Assert.Equal(
             "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 fault_tolerance=1 lag=0 db=0% certificate_days=200",
-            StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text.Split('\n')[0]);
+            StatusReport.For(EtcdStatusFormat.Nagios, [Healthy]).Text.Split('\n')[0]);
 
-        string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Right, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
+        string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Healthy, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
         Assert.StartsWith("ETCD UNKNOWN - 2 clusters: 1 Unknown, 1 Ok | ", lines[0], StringComparison.Ordinal);
         Assert.Equal("a/b: Unknown, 0 of 3 healthy: no member returned the member list; infra0, infra1, infra2: connection refused", lines[1]);
     }
@@ -45,7 +45,7 @@ public sealed partial class StatusReportTests
     public void Metrics_are_in_Prometheus_text_format_each_sample_once()
     {
         EtcdClusterStatus odd = ClusterStatusTests.Status("???", "a \"b\" \\ c\nd");
-        string[] lines = StatusReport.For(EtcdStatusFormat.Prometheus, [Right, odd, Right with { Time = Right.Time.AddMinutes(1) }]).Text.Split('\n');
+        string[] lines = StatusReport.For(EtcdStatusFormat.Prometheus, [Healthy, odd, Healthy with { Time = Healthy.Time.AddMinutes(1) }]).Text.Split('\n');
 
         Assert.All(lines, line => Assert.Matches(Line(), line));
         string[] samples = [.. lines.Where(l => l[0] != '#')];
@@ -64,14 +64,14 @@ public sealed partial class StatusReportTests
     public void Of_two_clusters_with_the_same_labels_the_more_severe_state_is_exported()
         => Assert.Contains(
             "etcdha_cluster_state{cluster=\"production\",endpoint=\"https://10.0.0.6:2379\"} 4",
-            StatusReport.For(EtcdStatusFormat.Prometheus, [Right with { Time = Right.Time.AddMinutes(1) }, ClusterStatusTests.Status("NNN", "production")])
+            StatusReport.For(EtcdStatusFormat.Prometheus, [Healthy with { Time = Healthy.Time.AddMinutes(1) }, ClusterStatusTests.Status("NNN", "production")])
                 .Text.Split('\n'));
 
     // Scripts read these keys. A key may be added, but never renamed.
     [Fact]
     public void JSON_has_the_same_keys_whatever_is_known()
     {
-        using var json = JsonDocument.Parse(StatusReport.For(EtcdStatusFormat.Json, [Right, ClusterStatusTests.Status("???")]).Text);
+        using var json = JsonDocument.Parse(StatusReport.For(EtcdStatusFormat.Json, [Healthy, ClusterStatusTests.Status("???")]).Text);
 
         Assert.Equal(1, json.RootElement.GetProperty("schemaVersion").GetInt32());
         JsonElement[] clusters = [.. json.RootElement.GetProperty("clusters").EnumerateArray()];

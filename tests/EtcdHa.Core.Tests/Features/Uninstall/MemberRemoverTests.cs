@@ -19,7 +19,7 @@ public sealed class MemberRemoverTests
 
     // A unique data directory and unusual ports. With the defaults, another test's etcd would count as this member's.
     private readonly EtcdTopology _topology =
-        Samples.Page() with { DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
+        Samples.Guide() with { DataDirectory = $"/var/lib/etcd-{Guid.NewGuid():N}", ClientPort = 1379, PeerPort = 1380 };
 
     private EtcdMember Member => _topology.Members[0];
 

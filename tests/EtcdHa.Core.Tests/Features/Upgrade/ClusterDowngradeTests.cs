@@ -27,7 +27,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly List<ScriptedEtcd> _etcds = [];
     private readonly ConcurrentQueue<(DowngradeRequest.Types.DowngradeAction, string)> _sent = [];
-    private readonly int[] _looks = new int[3];
+    private readonly int[] _statusQueries = new int[3];
     private EtcdClusterClient? _health;
     private EtcdTopology? _topology;
     private bool _isEnabled;
@@ -127,7 +127,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     // The members switch to the older storage version one after the other.
     private byte[] Status(int member)
     {
-        bool isOld = _isEnabled && ++_looks[member] > member;
+        bool isOld = _isEnabled && ++_statusQueries[member] > member;
         var status = new StatusResponse
         {
             Header = new ResponseHeader { ClusterId = 1, MemberId = (ulong)member + 1, RaftTerm = 2 },

@@ -181,7 +181,7 @@ public sealed class BackupScriptTests
             host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{revision}.info", $"{Uid} true {flags}\n");
         }
 
-        EtcdMember member = Samples.Page().Members[0];
+        EtcdMember member = Samples.Guide().Members[0];
         ClusterHistory history = new ClusterHistory(new(Uid)).With(member.Name, [new ClusterRecord("c", Uid, recorded)])
             .With(member, await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken));
 
@@ -195,7 +195,7 @@ public sealed class BackupScriptTests
     private static async Task<int> RunAsync(
         TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, int revision = 50)
     {
-        EtcdTopology topology = Samples.Page();
+        EtcdTopology topology = Samples.Guide();
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
         host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");

@@ -13,15 +13,15 @@ public sealed class DataDirectoryStateTests
     public async Task Absent_empty_and_used_data_directories_are_distinguished_without_changing_the_host(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
-        Assert.Equal(new("/var/lib/etcd", false, false, null, null), await LookAsync(host));
+        Assert.Equal(new("/var/lib/etcd", false, false, null, null), await ObserveAsync(host));
         Directory.CreateDirectory(host["/var/lib/etcd"]);
-        Assert.Equal(new("/var/lib/etcd", true, false, null, null), await LookAsync(host));
+        Assert.Equal(new("/var/lib/etcd", true, false, null, null), await ObserveAsync(host));
         Directory.CreateDirectory(host["/var/lib/etcd/member/snap"]);
-        Assert.Equal(new("/var/lib/etcd", true, true, null, null), await LookAsync(host));
+        Assert.Equal(new("/var/lib/etcd", true, true, null, null), await ObserveAsync(host));
 
         Wal(host, 1, WalBytes.Head);
         string before = host.Snapshot();
-        DataDirectoryState found = await LookAsync(host);
+        DataDirectoryState found = await ObserveAsync(host);
         Assert.Equal(new("/var/lib/etcd", true, true, WalBytes.Ids, Written), found);
         Assert.Equal(before, host.Snapshot());
     }
@@ -37,10 +37,10 @@ public sealed class DataDirectoryStateTests
         }
 
         Wal(host, 6, []);
-        Assert.Equal(WalBytes.Ids, (await LookAsync(host)).Metadata);
+        Assert.Equal(WalBytes.Ids, (await ObserveAsync(host)).Metadata);
         Wal(host, 5, new byte[4096]);
         Wal(host, 4, new byte[4096]);
-        Assert.Null((await LookAsync(host)).Metadata);
+        Assert.Null((await ObserveAsync(host)).Metadata);
     }
 
     [Integration]
@@ -51,19 +51,19 @@ public sealed class DataDirectoryStateTests
         Directory.CreateDirectory(host["/var/lib/a place/etcd/member"]);
         host.Write("/var/lib/fast disk/0000000000000000-0000000000000000.wal", "");
         File.WriteAllBytes(host["/var/lib/fast disk/0000000000000000-0000000000000000.wal"], WalBytes.Head);
-        EtcdTopology topology = Samples.Page() with { DataDirectory = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
-        Assert.Equal(WalBytes.Ids, (await LookAsync(host, topology, new("infra0", "10.0.0.6") { ExtraArgs = [new("wal-dir", "/var/lib/fast disk")] })).Metadata);
+        EtcdTopology topology = Samples.Guide() with { DataDirectory = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
+        Assert.Equal(WalBytes.Ids, (await ObserveAsync(host, topology, new("infra0", "10.0.0.6") { ExtraArgs = [new("wal-dir", "/var/lib/fast disk")] })).Metadata);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("data|something\n")]
     public void A_malformed_response_is_refused(string answer)
-        => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Page())).ErrorId);
+        => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Guide())).ErrorId);
 
     [Fact]
     public void WAL_output_that_is_not_hexadecimal_gives_no_metadata()
-        => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Page()));
+        => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Guide()));
 
     private static readonly DateTimeOffset Written = new(2026, 11, 23, 5, 19, 51, TimeSpan.Zero);
 
@@ -75,6 +75,6 @@ public sealed class DataDirectoryStateTests
         File.SetLastWriteTimeUtc(path, Written.UtcDateTime);
     }
 
-    private static Task<DataDirectoryState> LookAsync(TestHost host, EtcdTopology? topology = null, EtcdMember? member = null)
-        => host.Session.QueryAsync(DataDirectoryState.Query(topology ?? Samples.Page(), member ?? Samples.Page().Members[0]), TestContext.Current.CancellationToken);
+    private static Task<DataDirectoryState> ObserveAsync(TestHost host, EtcdTopology? topology = null, EtcdMember? member = null)
+        => host.Session.QueryAsync(DataDirectoryState.Query(topology ?? Samples.Guide(), member ?? Samples.Guide().Members[0]), TestContext.Current.CancellationToken);
 }

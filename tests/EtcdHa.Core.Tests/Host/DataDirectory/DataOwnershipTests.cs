@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Host.DataDirectory;
 
 public sealed class DataOwnershipTests
 {
-    private static readonly EtcdTopology Cluster = Samples.Page() with { InitialClusterToken = WalBytes.Token };
+    private static readonly EtcdTopology Cluster = Samples.Guide() with { InitialClusterToken = WalBytes.Token };
     private static readonly DataDirectoryState Found = new("/var/lib/etcd", true, true, WalBytes.Ids, new DateTimeOffset(2026, 11, 23, 5, 19, 51, TimeSpan.Zero));
 
     [Fact]
@@ -53,11 +53,11 @@ public sealed class DataOwnershipTests
     [Fact]
     public void Fault09_Data_with_the_default_token_is_recognized_with_a_note_that_its_IDs_are_not_unique()
     {
-        EtcdTopology page = Samples.Page() with { Members = [Cluster.Members[0]] };
-        WalMetadata ids = new(EtcdIds.MemberId(page, page.Members[0]), EtcdIds.ClusterId(page));
+        EtcdTopology guide = Samples.Guide() with { Members = [Cluster.Members[0]] };
+        WalMetadata ids = new(EtcdIds.MemberId(guide, guide.Members[0]), EtcdIds.ClusterId(guide));
 
-        Wording.Approve(Judge(page with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text);
-        DataOwnership own = Judge(page, 0, Found with { Metadata = ids });
+        Wording.Approve(Judge(guide with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text);
+        DataOwnership own = Judge(guide, 0, Found with { Metadata = ids });
         Assert.Equal(EtcdDataOwner.ThisMember, own.Owner);
         Wording.Approve(own.Text);
     }

@@ -14,7 +14,7 @@ public sealed class StaleDataTests
     private static readonly string Data = $"/var/lib/etcd-{Guid.NewGuid():N}";
 
     // The WAL in WalBytes belongs to infra0 of the kubeadm guide's cluster with this token.
-    private static readonly EtcdTopology Own = Samples.Page() with { InitialClusterToken = WalBytes.Token, DataDirectory = Data };
+    private static readonly EtcdTopology Own = Samples.Guide() with { InitialClusterToken = WalBytes.Token, DataDirectory = Data };
     private static readonly EtcdTopology Another = Own with { InitialClusterToken = "another" };
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class StaleDataTests
     }
 
     private static Task<EtcdStaticPod> InstallAsync(TestHost host, EtcdTopology topology, EtcdStaleData how) => StaticPodInstaller.InstallAsync(
-        host.Session, TestHost.Site(topology) with { Settings = new() { StaleData = how } }, null, EtcdManifestGenerator.Native,
+        host.Session, TestHost.FirstMember(topology) with { Settings = new() { StaleData = how } }, null, EtcdManifestGenerator.Native,
         new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
     private static async Task<TestHost> WithDataAsync()

@@ -187,7 +187,7 @@ public sealed class HostPlacementFaultTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.ManifestPath, "", "600");
-        HostStep[] steps = [.. MemberSteps.StaticPod(Samples.Page(), Samples.Page().Members[0], "manifest\n", new(default))];
+        HostStep[] steps = [.. MemberSteps.StaticPod(Samples.Guide(), Samples.Guide().Members[0], "manifest\n", new(default))];
 
         IReadOnlyList<StepChange> changes = await host.ApplyAsync(steps);
 

@@ -127,7 +127,7 @@ public sealed class ImagePullerTests : IDisposable
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "docker.sock");
         Install(host, "docker");
-        EtcdTopology topology = Samples.Page() with { KubernetesVersion = "v1.20.15" };
+        EtcdTopology topology = Samples.Guide() with { KubernetesVersion = "v1.20.15" };
         Assert.Equal(["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"], (await PullAsync(host, topology: topology)).Steps.Select(s => s.Target));
     }
 
@@ -169,7 +169,7 @@ public sealed class ImagePullerTests : IDisposable
 
         Install(host, "ctr");
 
-        await PullAsync(host, topology: Samples.Page() with { ImageRepository = repository });
+        await PullAsync(host, topology: Samples.Guide() with { ImageRepository = repository });
 
         Assert.EndsWith($" pull {(expected is null ? "" : $"--hosts-dir {expected} ")}{repository}/etcd:3.6.8-0", Pulls(host).Single(), StringComparison.Ordinal);
     }
@@ -239,9 +239,9 @@ public sealed class ImagePullerTests : IDisposable
 
     private Task<EtcdHostImage> PullAsync(TestHost host, TimeSpan? wait = null, string? endpoint = null, EtcdTopology? topology = null)
     {
-        topology ??= Samples.Page() with { ImageTag = "3.6.8-0" };
+        topology ??= Samples.Guide() with { ImageTag = "3.6.8-0" };
         return ImagePuller.PullAsync(
-            host.Session, TestHost.Site(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }), wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
+            host.Session, TestHost.FirstMember(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }), wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
             TestContext.Current.CancellationToken);
     }
 }

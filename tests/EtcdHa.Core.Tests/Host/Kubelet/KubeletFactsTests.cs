@@ -25,7 +25,7 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task A_host_without_a_runtime_reports_none(string shell)
     {
         await using TestHost host = await HostAsync(shell);
-        Assert.Empty(await LookAsync(host));
+        Assert.Empty(await ObserveAsync(host));
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class KubeletFactsTests : IDisposable
             """);
         host.Write("/etc/containerd/config.toml", "disabled_plugins = ['cri']\n");
 
-        Assert.Equal([Containerd("systemd", new Version(2, 1, 3))], await LookAsync(host));
+        Assert.Equal([Containerd("systemd", new Version(2, 1, 3))], await ObserveAsync(host));
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
     }
 
@@ -57,7 +57,7 @@ public sealed class KubeletFactsTests : IDisposable
         host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
         host.Write("/etc/containerd/config.toml", Golden.Text("containerd/config.toml"));
 
-        ObservedRuntime runtime = Assert.Single(await LookAsync(host));
+        ObservedRuntime runtime = Assert.Single(await ObserveAsync(host));
 
         string? mirrors = version == "1.4.13" ? "docker.io" : null;
         Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors }, runtime);
@@ -91,7 +91,7 @@ public sealed class KubeletFactsTests : IDisposable
         async Task<ObservedRuntime> WithDumpAsync(string dump)
         {
             host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || {dump}");
-            return Assert.Single(await LookAsync(host));
+            return Assert.Single(await ObserveAsync(host));
         }
     }
 
@@ -100,7 +100,7 @@ public sealed class KubeletFactsTests : IDisposable
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "plugins = { cri = { sandbox_image = 'p', registry = { configs = { r = { auth = { password = 'sesame' } } } } } }\n");
-        await LookAsync(host);
+        await ObserveAsync(host);
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
     }
 
@@ -113,9 +113,9 @@ public sealed class KubeletFactsTests : IDisposable
         using HostProcess running = host.Start(["/bin/sh", "-c", "read -r line; :", "containerd", .. arguments]);
         host.Unit(pid: running.Id);
         host.Write("/etc/own.toml", "[plugins.cri]\nsandbox_image = 'r.example/pause:1'\n");
-        Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
+        Assert.Equal("r.example/pause:1", Assert.Single(await ObserveAsync(host)).SandboxImage);
         host.Install("containerd", "[ \"$*\" = '--config /etc/own.toml config dump' ] && echo 'plugins.cri.sandbox_image = \"dumped\"'");
-        Assert.Equal("dumped", Assert.Single(await LookAsync(host)).SandboxImage);
+        Assert.Equal("dumped", Assert.Single(await ObserveAsync(host)).SandboxImage);
     }
 
     [Theory]
@@ -135,7 +135,7 @@ public sealed class KubeletFactsTests : IDisposable
               SystemdCgroup = true
             """, "600");
 
-        Assert.Equal([Containerd("systemd") with { ServesCri = false }], await LookAsync(host));
+        Assert.Equal([Containerd("systemd") with { ServesCri = false }], await ObserveAsync(host));
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
     }
 
@@ -143,9 +143,9 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task The_driver_of_containerd_is_cgroupfs_without_a_file_and_unknown_without_a_binary()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
-        Assert.Equal([Containerd(null)], await LookAsync(host));
+        Assert.Equal([Containerd(null)], await ObserveAsync(host));
         host.Install("containerd", "[ \"$1\" != config ] && echo containerd github.com/containerd/containerd 1.6.20~ds1 || exit 1");
-        Assert.Equal([Containerd("cgroupfs")], (await LookAsync(host)).Select(r => r with { Version = null }));
+        Assert.Equal([Containerd("cgroupfs")], (await ObserveAsync(host)).Select(r => r with { Version = null }));
     }
 
     [Theory]
@@ -153,13 +153,13 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task The_CRI_O_driver_is_queried_or_read_from_its_files_in_name_order(string shell)
     {
         await using TestHost host = await HostAsync(shell, "crio/crio.sock");
-        Assert.Equal("systemd", Assert.Single(await LookAsync(host)).CgroupDriver);
+        Assert.Equal("systemd", Assert.Single(await ObserveAsync(host)).CgroupDriver);
         host.Write("/etc/crio/crio.conf", "[crio.runtime]\n# cgroup_manager = \"none\"\n");
         host.Write("/etc/crio/crio.conf.d/20-b.conf", "[crio.runtime]\ncgroup_manager = \"cgroupfs\"\n");
         host.Write("/etc/crio/crio.conf.d/10-a.conf", "[crio.runtime]\ncgroup_manager = \"systemd\"\n");
-        Assert.Equal("cgroupfs", Assert.Single(await LookAsync(host)).CgroupDriver);
+        Assert.Equal("cgroupfs", Assert.Single(await ObserveAsync(host)).CgroupDriver);
         host.Install("crio", "[ \"$*\" = 'status config' ] && printf '[crio]\\n  [crio.runtime]\\n    cgroup_manager = \"systemd\"\\n'");
-        Assert.Equal("systemd", Assert.Single(await LookAsync(host)).CgroupDriver);
+        Assert.Equal("systemd", Assert.Single(await ObserveAsync(host)).CgroupDriver);
     }
 
     [Theory]
@@ -170,9 +170,9 @@ public sealed class KubeletFactsTests : IDisposable
         host.Write("/etc/crio/crio.conf", "[crio.image]\npause_image = \"a\"\npause_image_auth_file = \"/x\"\n");
         host.Write("/etc/crio/crio.conf.d/10-crio.conf", "[crio.image]\n  pause_image=\"r.example/pause:1\"\n");
         host.Write("/etc/crio/crio.conf.d/20-more.conf", "[crio.image]\n# pause_image = \"b\"\n");
-        Assert.Equal("r.example/pause:1", Assert.Single(await LookAsync(host)).SandboxImage);
+        Assert.Equal("r.example/pause:1", Assert.Single(await ObserveAsync(host)).SandboxImage);
         host.Install("crio", "[ \"$*\" = config ] && printf '# [crio.image]\\n# pause_image = \"the/default\"\\n'");
-        Assert.Equal("the/default", Assert.Single(await LookAsync(host)).SandboxImage);
+        Assert.Equal("the/default", Assert.Single(await ObserveAsync(host)).SandboxImage);
     }
 
     [Fact]
@@ -180,10 +180,10 @@ public sealed class KubeletFactsTests : IDisposable
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "docker.sock", "cri-dockerd.sock");
         host.Install("cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
-        Assert.Equal(["its/default", null], (await LookAsync(host)).Select(r => r.SandboxImage));
+        Assert.Equal(["its/default", null], (await ObserveAsync(host)).Select(r => r.SandboxImage));
         using HostProcess running = host.Start("/bin/sh", "-c", "read -r line; :", "x", "--pod-infra-container-image=r.example/pause:1");
         host.Unit(pid: running.Id);
-        Assert.Equal(["r.example/pause:1", "r.example/pause:1"], (await LookAsync(host)).Select(r => r.SandboxImage));
+        Assert.Equal(["r.example/pause:1", "r.example/pause:1"], (await ObserveAsync(host)).Select(r => r.SandboxImage));
     }
 
     [Theory]
@@ -203,7 +203,7 @@ public sealed class KubeletFactsTests : IDisposable
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock", "cri-dockerd.sock", "docker.sock");
         string before = host.Snapshot();
-        Assert.Equal(Enum.GetValues<EtcdContainerRuntime>(), (await LookAsync(host)).Select(r => r.Runtime));
+        Assert.Equal(Enum.GetValues<EtcdContainerRuntime>(), (await ObserveAsync(host)).Select(r => r.Runtime));
         Assert.Equal(before, host.Snapshot());
     }
 
@@ -230,11 +230,11 @@ public sealed class KubeletFactsTests : IDisposable
     private static ObservedRuntime Containerd(string? driver, Version? version = null)
         => new(EtcdContainerRuntime.Containerd, "/var/run/containerd/containerd.sock", driver, version);
 
-    private static async Task<IReadOnlyList<ObservedRuntime>> LookAsync(TestHost host)
+    private static async Task<IReadOnlyList<ObservedRuntime>> ObserveAsync(TestHost host)
         => (await host.Session.QueryAsync(KubeletFacts.Query, TestContext.Current.CancellationToken)).Runtimes;
 
     private static async Task<(EtcdContainerRuntime, string?)[]> DriversAsync(TestHost host)
-        => [.. (await LookAsync(host)).Select(r => (r.Runtime, r.CgroupDriver))];
+        => [.. (await ObserveAsync(host)).Select(r => (r.Runtime, r.CgroupDriver))];
 
     private static string Answer(TestHost host) => System.Text.Encoding.UTF8.GetString(host.Traffic[^1].Result!.Output.Span);
 

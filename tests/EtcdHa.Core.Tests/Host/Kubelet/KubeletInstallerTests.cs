@@ -119,7 +119,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public async Task A_kubelet_that_opens_its_port_and_then_exits_fails_the_installation(bool wasOpen, bool etcdProvesIt)
+    public async Task A_kubelet_that_opens_its_port_and_then_exits_fails_the_installation(bool wasOpen, bool etcdVerifiesKubelet)
     {
         await using TestHost host = await WithKubeletAsync();
         using HostProcess kubelet = Kubelet(host, Argument);
@@ -127,10 +127,10 @@ public sealed class KubeletInstallerTests
         host.Install("sleep", $"unit={host.Root}/unit; case $1 in 0.0*) /usr/bin/sleep $1 ;; *) {Becomes("failed", "failed", 0)} ;; esac");
         string opens = wasOpen ? "true" : $"/usr/bin/grep -qs ^restart {host.Root}/systemctl.log";
         host.Install("grep", $"case $* in *:2808*) {opens} ;; *) exec /usr/bin/grep \"$@\" ;; esac");
-        StepTools tools = new(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1), EtcdVerifiesKubelet = etcdProvesIt };
+        StepTools tools = new(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1), EtcdVerifiesKubelet = etcdVerifiesKubelet };
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
-            () => KubeletInstaller.InstallAsync(host.Session, TestHost.Site(Samples.Page()), new(), tools, default));
+            () => KubeletInstaller.InstallAsync(host.Session, TestHost.FirstMember(Samples.Guide()), new(), tools, default));
 
         Assert.Equal("KubeletNotRunning", error.ErrorId);
     }
@@ -401,6 +401,6 @@ public sealed class KubeletInstallerTests
         => $"sed -i -e s/^ActiveState=.*/ActiveState={active}/ -e s/^SubState=.*/SubState={sub}/ -e s/^MainPID=.*/MainPID={pid}/ $unit";
 
     private static Task<EtcdKubeletService> InstallAsync(TestHost host, KubeletOptions? options = null, OperationLog? log = null) => KubeletInstaller.InstallAsync(
-        host.Session, TestHost.Site(Samples.Page()), options ?? new KubeletOptions(),
+        host.Session, TestHost.FirstMember(Samples.Guide()), options ?? new KubeletOptions(),
         new StepTools(log ?? OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1) }, TestContext.Current.CancellationToken);
 }

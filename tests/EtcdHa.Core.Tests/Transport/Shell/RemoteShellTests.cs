@@ -145,17 +145,17 @@ public sealed class RemoteShellTests
     [Fact]
     public async Task A_response_that_is_cut_at_any_byte_is_reported_as_a_lost_connection()
     {
-        SshExecResult? whole = null;
+        SshExecResult? complete = null;
         int cut = 0;
         FakeSshTransport transport = new((command, _) =>
         {
-            whole = FakeSshTransport.Framed(command, 0, "answer", "", "noise");
-            return Task.FromResult(whole with { ExitStatus = null, Output = whole.Output[..cut] });
+            complete = FakeSshTransport.Framed(command, 0, "answer", "", "noise");
+            return Task.FromResult(complete with { ExitStatus = null, Output = complete.Output[..cut] });
         });
         RemoteShell shell = new(transport, "infra0", markerSource: () => "marker");
         await Assert.ThrowsAsync<EtcdSshException>(() => shell.RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken));
 
-        for (cut = 0; cut < whole!.Output.Length; cut++)
+        for (cut = 0; cut < complete!.Output.Length; cut++)
         {
             EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(
                 () => shell.RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken));
@@ -344,10 +344,10 @@ public sealed class RemoteShellTests
     [InlineData("Sorry, user ubuntu is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
     [InlineData("sudo: unable to resolve host infra0: Name or service not known\nsudo: a password is required", "SudoPasswordRequired")]
     [InlineData("sudo: /etc/sudo.conf is owned by uid 1000, should be 0\nsudo: no valid sudoers sources found, quitting", "SudoFailed")]
-    public async Task Each_sudo_refusal_has_its_own_error_ID_and_the_script_does_not_run(string said, string errorId)
+    public async Task Each_sudo_refusal_has_its_own_error_ID_and_the_script_does_not_run(string sudoMessage, string errorId)
     {
         await using LocalShellTransport transport = new();
-        transport.Install("sudo", $"cat >&2 <<'EOF'\nWelcome!\n{said}\nEOF\nexit 1");
+        transport.Install("sudo", $"cat >&2 <<'EOF'\nWelcome!\n{sudoMessage}\nEOF\nexit 1");
         string trace = Path.Combine(transport.Home, "trace");
 
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => transport.Shell().RunAsync(

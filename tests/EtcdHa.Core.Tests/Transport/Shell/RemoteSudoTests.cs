@@ -61,7 +61,7 @@ public sealed class RemoteSudoTests
         Assert.Equal(secret, output.Output[..secret.Length].ToArray());
         Assert.Equal($"{secret.Length}", Encoding.ASCII.GetString(output.Output[secret.Length..].Span).Trim());
         Assert.Equal("said\n", output.ErrorText);
-        Assert.Equal([Password], Asked(transport));
+        Assert.Equal([Password], ReceivedPasswords(transport));
     }
 
     [Integration]
@@ -71,9 +71,9 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/busybox", "Sorry, try again.")]
     [InlineData("/usr/bin/dash", "Your mind just hasn't been the same since the electro-shock, has it?")]
     [InlineData("/usr/bin/dash", "sudo: Authentication failed, try again.")]
-    public async Task Fault06_A_wrong_password_is_tried_once_and_nothing_runs(string inner, string says)
+    public async Task Fault06_A_wrong_password_is_tried_once_and_nothing_runs(string inner, string sudoMessage)
     {
-        await using LocalShellTransport transport = Host(Sudo.Replace("Sorry, try again.", says.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal), "/usr/bin/dash", inner);
+        await using LocalShellTransport transport = Host(Sudo.Replace("Sorry, try again.", sudoMessage.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal), "/usr/bin/dash", inner);
         await File.WriteAllTextAsync(Path.Combine(transport.Home, "password"), "another", TestContext.Current.CancellationToken);
         string trace = Path.Combine(transport.Home, "trace");
 
@@ -82,7 +82,7 @@ public sealed class RemoteSudoTests
 
         Assert.Equal("SudoPasswordIncorrect", error.ErrorId);
         Assert.DoesNotContain("s3cret", error.ToString(), StringComparison.Ordinal);
-        Assert.Equal([Password], Asked(transport));
+        Assert.Equal([Password], ReceivedPasswords(transport));
         Assert.False(File.Exists(trace));
     }
 
@@ -139,10 +139,10 @@ public sealed class RemoteSudoTests
     [InlineData("The account is locked due to 3 failed logins.\nSorry, try again.", "SudoAccountRejected")]
     [InlineData("sudo: sorry, you must have a tty to run sudo", "SudoTerminalRequired")]
     [InlineData("sudo: PAM error: System error", "SudoFailed")]
-    public async Task Each_sudo_refusal_after_the_password_has_its_own_error_ID(string said, string errorId)
+    public async Task Each_sudo_refusal_after_the_password_has_its_own_error_ID(string sudoMessage, string errorId)
     {
         await using LocalShellTransport transport = Host(
-            $"printf %s \"$SUDO_PROMPT\" >&2; read -r line; cat >&2 <<'EOF'\nYour password will expire in 3 days.\n{said}\nEOF\nexit 1", "/usr/bin/dash", "/usr/bin/dash");
+            $"printf %s \"$SUDO_PROMPT\" >&2; read -r line; cat >&2 <<'EOF'\nYour password will expire in 3 days.\n{sudoMessage}\nEOF\nexit 1", "/usr/bin/dash", "/usr/bin/dash");
 
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => Shell(transport).RunAsync(
             new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken));
@@ -176,7 +176,7 @@ public sealed class RemoteSudoTests
             new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken));
 
         Assert.Equal(errorId, error.ErrorId);
-        Assert.Empty(Asked(transport));
+        Assert.Empty(ReceivedPasswords(transport));
     }
 
     [Theory]
@@ -203,7 +203,7 @@ public sealed class RemoteSudoTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_password_is_sent_to_stop_a_script_only_if_sudo_has_accepted_it_before(bool isProven)
+    public async Task The_password_is_sent_to_stop_a_script_only_if_sudo_has_accepted_it_before(bool isVerified)
     {
         bool stall = false;
         FakeSshTransport transport = new(async (command, token) =>
@@ -212,7 +212,7 @@ public sealed class RemoteSudoTests
             return FakeSshTransport.Framed(command, 0, "", "");
         });
         RemoteShell shell = new(transport, "infra0", new RemoteSudo(EtcdSudoMode.Auto, Secrets.Secure(Password)));
-        if (isProven)
+        if (isVerified)
         {
             await shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken);
         }
@@ -222,13 +222,13 @@ public sealed class RemoteSudoTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, cancel.Token));
 
         byte[] password = Encoding.ASCII.GetBytes(Convert.ToBase64String([.. Encoding.UTF8.GetBytes(Password), (byte)'\n']) + "\n");
-        Assert.Equal(isProven, transport.Commands[^1].StandardInput.AsSpan().IndexOf(password) >= 0);
+        Assert.Equal(isVerified, transport.Commands[^1].StandardInput.AsSpan().IndexOf(password) >= 0);
     }
 
     private static RemoteShell Shell(LocalShellTransport transport, EtcdSudoMode mode = EtcdSudoMode.Auto) =>
         new(transport, "infra0", new RemoteSudo(mode, Secrets.Secure(Password)));
 
-    private static string[] Asked(LocalShellTransport transport)
+    private static string[] ReceivedPasswords(LocalShellTransport transport)
     {
         string log = Path.Combine(transport.Home, "asked");
         return File.Exists(log) ? File.ReadAllLines(log) : [];

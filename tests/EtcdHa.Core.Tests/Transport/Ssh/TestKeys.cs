@@ -53,7 +53,7 @@ internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
 {
     private readonly Queue<string?> _answers = new(answers);
 
-    public List<(string Path, bool IsRepeated)> Questions { get; } = [];
+    public List<(string Path, bool IsRepeated)> Prompts { get; } = [];
 
     public async Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
         await Task.Delay(50, cancellationToken);
         lock (_answers)
         {
-            Questions.Add((keyPath, isRepeated));
+            Prompts.Add((keyPath, isRepeated));
             return _answers.TryDequeue(out string? answer) && answer is not null ? TestKeys.Secret(answer) : null;
         }
     }

@@ -106,8 +106,8 @@ public sealed partial class TestSshd : IAsyncDisposable
             CreateKey(ca, "ed25519");
         }
 
-        string said = Run("/usr/bin/ssh-keygen", ["-q", "-s", PathOf(ca), "-I", "id of " + key, .. arguments, PathOf(key + ".pub")]);
-        Assert.True(File.Exists(PathOf(key + "-cert.pub")), said);
+        string output = Run("/usr/bin/ssh-keygen", ["-q", "-s", PathOf(ca), "-I", "id of " + key, .. arguments, PathOf(key + ".pub")]);
+        Assert.True(File.Exists(PathOf(key + "-cert.pub")), output);
         return PathOf(key + "-cert.pub");
     }
 
@@ -128,26 +128,26 @@ public sealed partial class TestSshd : IAsyncDisposable
     /// </summary>
     public string Judge(string knownHosts, params string[] options)
     {
-        string said = Run(
+        string output = Run(
             "/usr/bin/ssh",
             [.. options, "-F", "none", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "UserKnownHostsFile=" + knownHosts, "-o", "GlobalKnownHostsFile=none",
                 "-o", "IdentitiesOnly=yes", "-i", PathOf("user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "127.0.0.1", "echo trusted"]);
-        if (said.Contains("HOST IDENTIFICATION HAS CHANGED", StringComparison.Ordinal))
+        if (output.Contains("HOST IDENTIFICATION HAS CHANGED", StringComparison.Ordinal))
         {
             return "Changed";
         }
 
-        if (said.Contains("REVOKED HOST KEY", StringComparison.Ordinal) || said.Contains(" revoked by file ", StringComparison.Ordinal))
+        if (output.Contains("REVOKED HOST KEY", StringComparison.Ordinal) || output.Contains(" revoked by file ", StringComparison.Ordinal))
         {
             return "Revoked";
         }
 
-        if (said.Contains("host key is known for", StringComparison.Ordinal))
+        if (output.Contains("host key is known for", StringComparison.Ordinal))
         {
             return "Unknown";
         }
 
-        return said.StartsWith("trusted", StringComparison.Ordinal) ? "Trusted" : said;
+        return output.StartsWith("trusted", StringComparison.Ordinal) ? "Trusted" : output;
     }
 
     /// <summary>Kills sshd, its sessions and their commands, without an SSH disconnect message.</summary>

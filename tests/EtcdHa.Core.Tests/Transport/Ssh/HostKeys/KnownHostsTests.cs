@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.HostKeys;
 
 public sealed class KnownHostsTests
 {
-    private static readonly SshHostKey Right = PublicKeys.Ed25519(1);
+    private static readonly SshHostKey HostKey = PublicKeys.Ed25519(1);
     private static readonly SshHostKey Wrong = PublicKeys.Ed25519(2);
     private static readonly SshHostKey OtherType = PublicKeys.Rsa(3);
 
@@ -57,7 +57,7 @@ public sealed class KnownHostsTests
     [InlineData("|2|AAAA|AAAA %r", "Unknown")]
     [InlineData("", "Unknown")]
     public void Each_known_hosts_line_gives_the_same_verdict_as_in_OpenSSH(string text, string verdict) =>
-        Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("Etcd-0", 22), Right)));
+        Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("Etcd-0", 22), HostKey)));
 
     [Theory]
     [InlineData("[fd00::6]:2222 %r", "Trusted:1")]
@@ -68,14 +68,14 @@ public sealed class KnownHostsTests
     [InlineData("[fd00::6]:2223 %r", "Unknown")]
     [InlineData("@revoked fd00::6 %r", "Revoked:1")]
     public void A_custom_port_uses_its_own_entries_and_falls_back_to_a_matching_key_without_a_port(string text, string verdict) =>
-        Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("fd00::6", 2222), Right)));
+        Assert.Equal(verdict, Show(Parse(text).Check(KnownHostsName.Of("fd00::6", 2222), HostKey)));
 
     [Fact]
     public void A_revocation_in_a_later_file_overrides_trust_in_an_earlier_file()
     {
         KnownHosts hosts = new([.. Parse("etcd-0 %r").Files, .. Parse("@revoked * %r").Files]);
 
-        Assert.Equal(HostKeyStatus.Revoked, hosts.Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
+        Assert.Equal(HostKeyStatus.Revoked, hosts.Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
     }
 
     [Fact]
@@ -93,10 +93,10 @@ public sealed class KnownHostsTests
     {
         KnownHostsName name = KnownHostsName.Of("É-Host", 22);
 
-        Assert.Equal(HostKeyStatus.Trusted, Parse(Bytes("É-HOST %r")).Check(name, Right).Status);
-        Assert.Equal(HostKeyStatus.Unknown, Parse(Bytes("é-host %r")).Check(name, Right).Status);
-        Assert.Equal(HostKeyStatus.Trusted, Parse("??-host %r").Check(name, Right).Status);
-        Assert.Equal(HostKeyStatus.Unknown, Parse("?-host %r").Check(name, Right).Status);
+        Assert.Equal(HostKeyStatus.Trusted, Parse(Bytes("É-HOST %r")).Check(name, HostKey).Status);
+        Assert.Equal(HostKeyStatus.Unknown, Parse(Bytes("é-host %r")).Check(name, HostKey).Status);
+        Assert.Equal(HostKeyStatus.Trusted, Parse("??-host %r").Check(name, HostKey).Status);
+        Assert.Equal(HostKeyStatus.Unknown, Parse("?-host %r").Check(name, HostKey).Status);
     }
 
     [Theory]
@@ -120,20 +120,20 @@ public sealed class KnownHostsTests
     [Fact]
     public void A_line_with_a_pattern_over_the_OpenSSH_length_limit_matches_nothing()
     {
-        Assert.Equal(HostKeyStatus.Trusted, Parse(new string('*', 1022) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
-        Assert.Equal(HostKeyStatus.Unknown, Parse(new string('*', 1023) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
+        Assert.Equal(HostKeyStatus.Trusted, Parse(new string('*', 1022) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
+        Assert.Equal(HostKeyStatus.Unknown, Parse(new string('*', 1023) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
     }
 
     [Fact]
     public void A_revoked_keys_file_applies_to_every_host_and_reports_an_invalid_line()
     {
-        string text = $"# list\n\n  {Wrong} comment\r\n{Right}\n";
+        string text = $"# list\n\n  {Wrong} comment\r\n{HostKey}\n";
         KnownHosts hosts = new([KnownHostsFile.ParseRevoked("revoked", text, out int badLine), .. Parse("etcd-0 %r").Files]);
 
-        Assert.Equal((0, "Revoked:4"), (badLine, Show(hosts.Check(KnownHostsName.Of("etcd-0", 22), Right))));
+        Assert.Equal((0, "Revoked:4"), (badLine, Show(hosts.Check(KnownHostsName.Of("etcd-0", 22), HostKey))));
         Assert.Equal("Revoked:3", Show(hosts.Check(KnownHostsName.Of("other", 2222), Wrong)));
         Assert.Equal("Unknown", Show(hosts.Check(KnownHostsName.Of("other", 22), OtherType)));
-        KnownHostsFile.ParseRevoked("revoked", text + "etcd-0 " + Right, out badLine);
+        KnownHostsFile.ParseRevoked("revoked", text + "etcd-0 " + HostKey, out badLine);
         Assert.Equal(5, badLine);
     }
 
@@ -142,7 +142,7 @@ public sealed class KnownHostsTests
     {
         string pattern = string.Concat(Enumerable.Repeat("*a", 200)) + "b";
 
-        Assert.Equal(HostKeyStatus.Unknown, Parse(pattern + " %r").Check(KnownHostsName.Of(new string('a', 2000), 22), Right).Status);
+        Assert.Equal(HostKeyStatus.Unknown, Parse(pattern + " %r").Check(KnownHostsName.Of(new string('a', 2000), 22), HostKey).Status);
     }
 
     [Theory]
@@ -162,7 +162,7 @@ public sealed class KnownHostsTests
         {
             KnownHosts hosts = Parse(text);
             hosts.KnownTypes(KnownHostsName.Of("etcd-0", 2222));
-            return Enum.IsDefined(hosts.Check(KnownHostsName.Of("etcd-0", 22), Right).Status);
+            return Enum.IsDefined(hosts.Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(2000).WithEndSize(60));
     }
 
@@ -170,7 +170,7 @@ public sealed class KnownHostsTests
 
     private static KnownHosts Parse(string text) => new([KnownHostsFile.Parse(
         "known_hosts",
-        text.Replace("%t", Right.ToString().Split(' ')[1][..^4], StringComparison.Ordinal).Replace("%f", PublicKeys.Make("ssh-foo", [1])!.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%a", OtherType.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%k", Right.ToString().Replace(' ', '\t'), StringComparison.Ordinal).Replace("%b", Right.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%r", Right.ToString(), StringComparison.Ordinal).Replace("%w", Wrong.ToString(), StringComparison.Ordinal).Replace("%o", OtherType.ToString(), StringComparison.Ordinal))]);
+        text.Replace("%t", HostKey.ToString().Split(' ')[1][..^4], StringComparison.Ordinal).Replace("%f", PublicKeys.Make("ssh-foo", [1])!.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%a", OtherType.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%k", HostKey.ToString().Replace(' ', '\t'), StringComparison.Ordinal).Replace("%b", HostKey.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%r", HostKey.ToString(), StringComparison.Ordinal).Replace("%w", Wrong.ToString(), StringComparison.Ordinal).Replace("%o", OtherType.ToString(), StringComparison.Ordinal))]);
 
     private static string Show(HostKeyVerdict verdict) => verdict.Entry is null ? verdict.Status.ToString() : $"{verdict.Status}:{verdict.Entry.Line}";
 

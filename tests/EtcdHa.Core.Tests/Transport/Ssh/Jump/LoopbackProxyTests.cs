@@ -13,46 +13,46 @@ public sealed class LoopbackProxyTests
     [Fact]
     public async Task Only_a_client_with_the_secret_is_accepted_and_then_the_port_closes()
     {
-        using LoopbackProxy door = new();
-        Task<Socket> admitted = door.WaitForClientAsync();
-        string secret = Convert.ToBase64String(Encoding.ASCII.GetBytes($"{LoopbackProxy.UserName}:{door.Password}"));
-        using Socket silent = await ConnectAsync(door);
+        using LoopbackProxy proxy = new();
+        Task<Socket> admitted = proxy.WaitForClientAsync();
+        string secret = Convert.ToBase64String(Encoding.ASCII.GetBytes($"{LoopbackProxy.UserName}:{proxy.Password}"));
+        using Socket silent = await ConnectAsync(proxy);
 
-        Assert.Equal("", await SayAsync(door, "SSH-2.0-OpenSSH_9.2\r\n\r\n"));
-        Assert.Equal("", await SayAsync(door, "CONNECT etcd-0:22 HTTP/1.0\r\n\r\n"));
-        Assert.Equal("", await SayAsync(door, $"CONNECT etcd-0:22 HTTP/1.0\r\nProxy-Authorization: Basic {secret[..^4]}AAA=\r\n\r\n"));
-        Assert.Equal("", await SayAsync(door, new string('x', 5000)));
+        Assert.Equal("", await SendAsync(proxy, "SSH-2.0-OpenSSH_9.2\r\n\r\n"));
+        Assert.Equal("", await SendAsync(proxy, "CONNECT etcd-0:22 HTTP/1.0\r\n\r\n"));
+        Assert.Equal("", await SendAsync(proxy, $"CONNECT etcd-0:22 HTTP/1.0\r\nProxy-Authorization: Basic {secret[..^4]}AAA=\r\n\r\n"));
+        Assert.Equal("", await SendAsync(proxy, new string('x', 5000)));
         Assert.False(admitted.IsCompleted);
 
-        using Socket owner = await ConnectAsync(door);
+        using Socket owner = await ConnectAsync(proxy);
         await owner.SendAsync(Encoding.ASCII.GetBytes("CONNECT etcd-0:22 HTTP/1.0\r\n"), Token);
         await owner.SendAsync(Encoding.ASCII.GetBytes($"Proxy-Authorization: Basic {secret}\r\n\r\n"), Token);
         using Socket inside = await admitted.WaitAsync(Token);
 
         Assert.Equal(owner.LocalEndPoint, inside.RemoteEndPoint);
         Assert.Equal("HTTP/1.0 200 OK\r\n\r\n", await ReadAsync(owner, 19));
-        await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(door));
+        await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(proxy));
     }
 
     [Fact]
     public async Task A_disposed_proxy_accepts_no_client()
     {
-        LoopbackProxy door = new();
-        Task<Socket> admitted = door.WaitForClientAsync();
+        LoopbackProxy proxy = new();
+        Task<Socket> admitted = proxy.WaitForClientAsync();
 
-        door.Dispose();
-        door.Dispose();
+        proxy.Dispose();
+        proxy.Dispose();
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => admitted);
-        await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(door));
+        await Assert.ThrowsAsync<SocketException>(() => ConnectAsync(proxy));
     }
 
-    private static async Task<Socket> ConnectAsync(LoopbackProxy door)
+    private static async Task<Socket> ConnectAsync(LoopbackProxy proxy)
     {
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, door.Port), Token);
+            await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, proxy.Port), Token);
             return socket;
         }
         catch
@@ -62,9 +62,9 @@ public sealed class LoopbackProxyTests
         }
     }
 
-    private static async Task<string> SayAsync(LoopbackProxy door, string text)
+    private static async Task<string> SendAsync(LoopbackProxy proxy, string text)
     {
-        using Socket socket = await ConnectAsync(door);
+        using Socket socket = await ConnectAsync(proxy);
         await socket.SendAsync(Encoding.ASCII.GetBytes(text), Token);
         try
         {

@@ -49,7 +49,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
         await using ISshTransport transport = await new SshNetConnector(null, prompt, log.Log).ConnectAsync(sshd.With(key), Token);
 
-        Assert.Equal(isEncrypted ? [(key, false)] : [], prompt.Questions);
+        Assert.Equal(isEncrypted ? [(key, false)] : [], prompt.Prompts);
         Assert.Contains($"logged in with {key} (", log.Text, StringComparison.Ordinal);
         Assert.Contains(TestKeys.Fingerprint(key + ".pub"), log.Text, StringComparison.Ordinal);
         Assert.DoesNotContain(Passphrase, log.Text, StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
         await using ISshTransport transport = await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(key), Token);
 
-        Assert.Equal(isEncrypted ? 1 : 0, prompt.Questions.Count);
+        Assert.Equal(isEncrypted ? 1 : 0, prompt.Prompts.Count);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
             await transport.DisposeAsync();
         }
 
-        Assert.Equal([(key, false)], prompt.Questions);
+        Assert.Equal([(key, false)], prompt.Prompts);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
         await using ISshTransport transport = await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(stranger, sshd.PathOf("user")), Token);
 
-        Assert.Empty(prompt.Questions);
+        Assert.Empty(prompt.Prompts);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         await using ISshTransport transport = await new SshNetConnector(null, prompt).ConnectAsync(
             sshd.With(key) with { KeyPassphrase = TestKeys.Secret(Passphrase) }, Token);
 
-        Assert.Empty(prompt.Questions);
+        Assert.Empty(prompt.Prompts);
     }
 
     [Theory]
@@ -148,8 +148,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         EtcdSshAuthenticationException requested = await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
         await using ISshTransport transport = await new SshNetConnector(null, second).ConnectAsync(sshd.With(key), Token);
 
-        Assert.Equal([(key, false), (key, true), (key, true)], prompt.Questions);
-        Assert.Equal([(key, false), (key, true)], second.Questions);
+        Assert.Equal([(key, false), (key, true), (key, true)], prompt.Prompts);
+        Assert.Equal([(key, false), (key, true)], second.Prompts);
         Assert.DoesNotContain("wrong one", given.ToString() + requested, StringComparison.Ordinal);
     }
 
@@ -167,8 +167,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         await Refused(new SshNetConnector(null, empty), sshd.With(key), "SshIdentityFileEncrypted");
         await using ISshTransport transport = await new SshNetConnector(null, new TestPrompt()).ConnectAsync(sshd.With(key, sshd.PathOf("user")), Token);
 
-        Assert.Single(nobody.Questions);
-        Assert.Single(empty.Questions);
+        Assert.Single(nobody.Prompts);
+        Assert.Single(empty.Prompts);
     }
 
     [Theory]

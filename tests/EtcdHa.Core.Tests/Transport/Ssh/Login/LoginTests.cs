@@ -53,7 +53,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         await using ISshTransport transport = await new SshNetConnector(null, prompt, _log.Log).ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket }, Token);
 
-        Assert.Empty(prompt.Questions);
+        Assert.Empty(prompt.Prompts);
         ApproveLogin(sshd);
     }
 
@@ -108,7 +108,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         // This agent lists the real agent's keys, but refuses to sign.
         byte[] list = await Raw(agent.Socket, [0, 0, 0, 1, 11]);
-        using FakeAgent unwilling = new(question => question[4] == 11 ? list : [0, 0, 0, 1, 5]);
+        using FakeAgent unwilling = new(request => request[4] == 11 ? list : [0, 0, 0, 1, 5]);
         ResolvedSshTarget target = sshd.With(key + ".pub", sshd.PathOf("user")) with { IdentityAgent = unwilling.Socket };
 
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
@@ -297,11 +297,11 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         return Count();
     }
 
-    private static async Task<byte[]> Raw(string socket, byte[] question)
+    private static async Task<byte[]> Raw(string socket, byte[] request)
     {
         using System.Net.Sockets.Socket client = new(System.Net.Sockets.AddressFamily.Unix, System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Unspecified);
         await client.ConnectAsync(new System.Net.Sockets.UnixDomainSocketEndPoint(socket), Token);
-        await client.SendAsync(question, Token);
+        await client.SendAsync(request, Token);
         byte[] answer = new byte[1 << 16];
         int length = await client.ReceiveAsync(answer, Token);
         return answer[..length];

@@ -30,10 +30,10 @@ internal sealed class TestAgent : IDisposable
         start.Environment["SSH_AUTH_SOCK"] = Socket;
         if (input is not null)
         {
-            string asker = Path.Combine(_folder.FullName, "ask.sh");
-            File.WriteAllText(asker, $"#!/bin/sh\necho '{input}'\n");
-            TestSshd.Run("/bin/chmod", "700", asker);
-            start.Environment["SSH_ASKPASS"] = asker;
+            string askpass = Path.Combine(_folder.FullName, "ask.sh");
+            File.WriteAllText(askpass, $"#!/bin/sh\necho '{input}'\n");
+            TestSshd.Run("/bin/chmod", "700", askpass);
+            start.Environment["SSH_ASKPASS"] = askpass;
             start.Environment["SSH_ASKPASS_REQUIRE"] = "force";
             start.Environment["DISPLAY"] = ":0";
         }
@@ -113,9 +113,9 @@ internal sealed class FakeAgent : IDisposable
     {
         try
         {
-            byte[] question = new byte[1 << 16];
-            int length = await client.ReceiveAsync(question);
-            if (_answer(question[..length]) is { } answer)
+            byte[] request = new byte[1 << 16];
+            int length = await client.ReceiveAsync(request);
+            if (_answer(request[..length]) is { } answer)
             {
                 await client.SendAsync(answer);
                 client.Shutdown(SocketShutdown.Both);

@@ -131,9 +131,9 @@ public sealed class SshdLimitTests
     [InlineData("", true)]
     [InlineData("Exceeded MaxStartups\r\n", true)]
     [InlineData("SSH-2.0-OpenSSH_9.2\r\n", false)]
-    public async Task Only_a_close_before_the_SSH_banner_is_reported_as_SshConnectionClosed(string says, bool hungUp)
+    public async Task Only_a_close_before_the_SSH_banner_is_reported_as_SshConnectionClosed(string banner, bool hungUp)
     {
-        using StallingPeer peer = new(says, close: true);
+        using StallingPeer peer = new(banner, close: true);
         await using TestSshd sshd = await TestSshd.StartAsync();
         ResolvedSshTarget target = sshd.Target() with { Port = peer.Port };
 
@@ -147,16 +147,16 @@ public sealed class SshdLimitTests
     [InlineData("Not allowed at this time\r\n", "SshRateLimited", "PerSourcePenalties", true)]
     [InlineData("Exceeded MaxStartups\r\n", "SshConnectionClosed", "MaxStartups", false)]
     [InlineData("You are not welcome from 127.0.0.1.\nGo away", "SshConnectionClosed", "MaxStartups", false)]
-    public async Task The_message_of_a_host_that_closes_the_connection_is_shown_with_the_sshd_limit(string says, string errorId, string limit, bool jumps)
+    public async Task The_message_of_a_host_that_closes_the_connection_is_shown_with_the_sshd_limit(string banner, string errorId, string limit, bool jumps)
     {
-        using StallingPeer peer = new(says, close: true);
+        using StallingPeer peer = new(banner, close: true);
         await using TestSshd sshd = await TestSshd.StartAsync();
         ResolvedSshTarget target = sshd.Target() with { Port = peer.Port, JumpHosts = jumps ? [sshd.Target()] : [] };
 
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => new SshNetConnector().ConnectAsync(target, Token));
 
         Assert.Equal(errorId, error.ErrorId);
-        Assert.Contains(": " + says.Trim().Replace('\n', ' '), error.Message, StringComparison.Ordinal);
+        Assert.Contains(": " + banner.Trim().Replace('\n', ' '), error.Message, StringComparison.Ordinal);
         Assert.Contains(limit, error.RecommendedAction, StringComparison.Ordinal);
     }
 
