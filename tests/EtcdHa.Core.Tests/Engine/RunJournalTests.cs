@@ -14,8 +14,8 @@ public sealed class RunJournalTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(0, null)] // The host never hears of it.
-    [InlineData(null, 0)] // It is locked, and its answer is lost.
+    [InlineData(0, null)] // The lock request does not reach the host.
+    [InlineData(null, 0)] // The host takes the lock, but the response is lost.
     public async Task After_one_dropped_connection_the_run_still_gets_its_locks_and_its_journal(int? inputEnd, int? outputEnd)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();

@@ -327,7 +327,7 @@ public sealed class QuorumGuardTests
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth { Maintenance = (_, _) => Task.Delay(100, Token) };
-        cluster["infra1"].Unit(active: "activating"); // its backup, too
+        cluster["infra1"].Unit(active: "activating"); // The backup service reports this state too.
 
         (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, health);
 

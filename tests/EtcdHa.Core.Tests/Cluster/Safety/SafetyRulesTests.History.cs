@@ -13,7 +13,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("1 1 1", true)]
     [InlineData("900 900 900", true)] // The empty cluster has passed the old revision.
     [InlineData("20k 30 30", true)]
-    [InlineData("20k 20k 1", false)] // That is the problem of one member.
+    [InlineData("20k 20k 1", false)] // Only one member has lost its data.
     [InlineData("20k 1", false)]
     public void A_cluster_has_lost_data_if_most_members_are_below_the_record_or_lack_the_key(string members, bool expected)
         => Assert.Equal(expected, Loss(HistoryOf(new ClusterRecord("c", OwnUid, 20)), members) is not null);
@@ -143,7 +143,7 @@ public sealed partial class SafetyRulesTests
     [Theory]
     [InlineData(1, true, null)]
     [InlineData(1, false, "LocalStateStale")]
-    [InlineData(2, true, "LocalStateStale")] // The two unlisted members would go on serving.
+    [InlineData(2, true, "LocalStateStale")] // The two unlisted members would keep running with a quorum.
     public void The_topology_is_not_stale_if_an_empty_bootstrap_has_brought_back_an_old_member_list(
         int moved, bool isLost, string? expected)
     {

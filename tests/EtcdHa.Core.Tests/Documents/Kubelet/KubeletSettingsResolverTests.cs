@@ -90,7 +90,7 @@ public sealed class KubeletSettingsResolverTests
     {
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd).ErrorId);
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///var/run/containerd/containerd.sock"), "v1.36.3", DisabledContainerd).ErrorId);
-        Assert.Equal("ContainerdCriNotLoaded", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasUnsupportedCgroupFlag = true }).ErrorId); // B36
+        Assert.Equal("ContainerdCriNotLoaded", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasUnsupportedCgroupFlag = true }).ErrorId);
     }
 
     [Fact]

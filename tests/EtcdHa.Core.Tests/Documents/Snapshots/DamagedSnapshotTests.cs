@@ -53,15 +53,15 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(ValidSnapshot[..length]).Findings[^1].Fault);
 
     [Theory]
-    [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // another page's number
-    [InlineData((7 * Page) + 8, 16, EtcdSnapshotFault.PageMalformed)] // a list of free pages
-    [InlineData((7 * Page) + 10, 0xffff, EtcdSnapshotFault.PageMalformed)] // more elements than room
-    [InlineData((2 * Page) + 12, 1, EtcdSnapshotFault.PageUsedTwice)] // longer than it is
+    [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // The page has the ID of another page.
+    [InlineData((7 * Page) + 8, 16, EtcdSnapshotFault.PageMalformed)] // The page has the type of a freelist.
+    [InlineData((7 * Page) + 10, 0xffff, EtcdSnapshotFault.PageMalformed)] // The element count is too large for the page.
+    [InlineData((2 * Page) + 12, 1, EtcdSnapshotFault.PageUsedTwice)] // The overflow count includes the next page.
     [InlineData((7 * Page) + 12, int.MaxValue, EtcdSnapshotFault.PageMalformed)]
-    [InlineData((7 * Page) + 16, 0, EtcdSnapshotFault.NotEtcd)] // a bucket that is none
-    [InlineData((4 * Page) + 16 + 8, 4, EtcdSnapshotFault.PageUsedTwice)] // a branch that leads to itself
+    [InlineData((7 * Page) + 16, 0, EtcdSnapshotFault.NotEtcd)] // The entry of a bucket lacks the bucket flag.
+    [InlineData((4 * Page) + 16 + 8, 4, EtcdSnapshotFault.PageUsedTwice)] // The branch page is its own child.
     [InlineData((4 * Page) + 16 + 8, 99, EtcdSnapshotFault.PageOutOfRange)]
-    [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // a key that is longer than the page
+    [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // A key is longer than the page.
     public void Fault31_A_damaged_page_is_reported_even_if_the_checksum_is_valid(int position, int value, EtcdSnapshotFault fault)
     {
         byte[] bytes = [.. ValidSnapshot];

@@ -15,7 +15,7 @@ public sealed class BackupScheduleTests
     [Theory]
     [InlineData("Ok Ok Ok", 11, EtcdBackupScheduleState.Ok)]
     [InlineData("Ok Ok Ok", 13, EtcdBackupScheduleState.Stale)]
-    [InlineData("Ok Ok Ok", -13, EtcdBackupScheduleState.Stale)] // a clock was wrong
+    [InlineData("Ok Ok Ok", -13, EtcdBackupScheduleState.Stale)] // A wrong clock has dated the backup in the future.
     [InlineData("Ok Ok Ok", null, EtcdBackupScheduleState.Stale)]
     [InlineData("Ok Unknown Ok", 11, EtcdBackupScheduleState.Unknown)]
     [InlineData("Ok Unknown Ok", 13, EtcdBackupScheduleState.Unknown)]

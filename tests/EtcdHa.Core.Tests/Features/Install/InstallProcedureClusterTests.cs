@@ -86,8 +86,8 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Theory]
-    [InlineData("infra2", null)]   // Another member's host dies: the one that was changed holds the quorum.
-    [InlineData(null, "3.99.0")]   // The old etcd would not start any more.
+    [InlineData("infra2", null)] // Another host fails, so the quorum needs the changed member.
+    [InlineData(null, "3.99.0")] // The old etcd version could not start again.
     public async Task A_healthy_member_keeps_its_new_manifest_if_a_rollback_would_be_unsafe(string? dies, string? version)
     {
         await using TestCluster cluster = await RunningAsync();

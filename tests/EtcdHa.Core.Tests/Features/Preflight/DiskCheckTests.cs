@@ -14,7 +14,7 @@ public sealed class DiskCheckTests
     [InlineData("2048|4096|500000|600000", EtcdCheckSeverity.Error)]
     [InlineData("10000000|4096|7|600000", EtcdCheckSeverity.Error)]
     [InlineData("10000000|4096|999|600000", EtcdCheckSeverity.Warning)]
-    [InlineData("10000000|4096|0|0", EtcdCheckSeverity.Passed)] // btrfs counts none
+    [InlineData("10000000|4096|0|0", EtcdCheckSeverity.Passed)] // btrfs reports no inode counts.
     [InlineData("?|?|?|?", EtcdCheckSeverity.Warning)]
     public void Fault04_Too_few_free_bytes_or_inodes_in_the_data_directory_are_a_warning_or_an_error(string stat, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Space($"space|{stat}|/var/lib/etcd")));
 

@@ -49,7 +49,7 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.6.14", "3.5.33", true, null)]
     [InlineData("3.6.14", "3.5.33", false, "-Downgrade")]
     [InlineData("3.7.1", "3.5.33", true, "Update-EtcdCluster -Downgrade")]
-    [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // from there no member could get 3.6 again
+    [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // 3.5.16 is too old for a later upgrade to 3.6.
     [InlineData("3.6.14", "3.4.23", true, "-Downgrade")]
     [InlineData("3.5.33", "3.4.23", true, "snapshot")]
     public void Fault64_A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(string now, string desired, bool mayDowngrade, string? remedy)

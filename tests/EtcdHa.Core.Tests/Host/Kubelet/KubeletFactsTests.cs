@@ -69,8 +69,8 @@ public sealed class KubeletFactsTests : IDisposable
     [Theory]
     [InlineData("dotted", "1.7.24", "systemd", "registry.example/pause:3.9")]
     [InlineData("imports", "1.7.24", "systemd", "registry.example/pause:3.9")]
-    [InlineData("imports-replace", "1.7.24", "cgroupfs", "registry.example/pause:3.9")] // An import replaces a plugin's whole section;
-    [InlineData("imports-replace", "2.1.9", "systemd", "registry.example/pause:3.9")] // this one merges them.
+    [InlineData("imports-replace", "1.7.24", "cgroupfs", "registry.example/pause:3.9")] // An import replaces the plugin's section.
+    [InlineData("imports-replace", "2.1.9", "systemd", "registry.example/pause:3.9")] // This version merges the sections.
     [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
     [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
     [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
