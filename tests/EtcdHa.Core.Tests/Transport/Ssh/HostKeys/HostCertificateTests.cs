@@ -96,7 +96,11 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         Assert.Equal(valueInProblem is null, check.Problem is null);
         Wording.Mentions(check.Problem ?? "", (valueInProblem ?? "").Replace("%fp", certificate.Ca.Fingerprint, StringComparison.Ordinal));
         Wording.Approve(check.Problem);
-        Assert.Equal(text.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : check.Ca.Status, check.Ca.Status);
+
+        // Only the error about an untrusted CA shows the fingerprint.
+        bool isCaTrusted = valueInProblem?.Contains("%fp", StringComparison.Ordinal) != true;
+        HostKeyStatus expected = isCaTrusted ? HostKeyStatus.Trusted : HostKeyStatus.Unknown;
+        Assert.Equal(known.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : expected, check.Ca.Status);
     }
 
     [Fact]
