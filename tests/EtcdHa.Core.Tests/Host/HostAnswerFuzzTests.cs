@@ -60,7 +60,7 @@ public sealed class HostAnswerFuzzTests
         {
             FakeSshTransport transport = new((_, _) => Task.FromResult(new SshExecResult(status, null, output, error)));
             RemoteShell shell = new(transport, "infra0", markerSource: () => Marker);
-            return IgnoreModuleException(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
+            IgnoreModuleException(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
         }).Check(Seeded);
 
     [Fact]

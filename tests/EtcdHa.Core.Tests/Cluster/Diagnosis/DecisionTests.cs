@@ -65,7 +65,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
                 foreach (bool hostsReturn in state.Hosts.All(h => h.IsReachable) ? [true] : (bool[])[true, false])
                 {
                     trace.Clear();
-                    int commands = Follow(state, facts, hostsReturn, known, trace);
+                    commands = Follow(state, facts, hostsReturn, known, trace);
                     Assert.True(commands <= maxCommands, $"the advice needs {commands} commands");
                     longest = Math.Max(longest, commands);
                 }
@@ -111,7 +111,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
                 trace.Add($"  {finding.Id}: {action}");
                 if (model.Run(finding, action, hostsReturn) is { } next)
                 {
-                    int commands = Follow(next, null, hostsReturn, known, trace) + (action.Cmdlet.Length > 0 ? 1 : 0);
+                    commands = Follow(next, null, hostsReturn, known, trace) + (action.Cmdlet.Length > 0 ? 1 : 0);
                     known[key] = commands;
                     return commands;
                 }
