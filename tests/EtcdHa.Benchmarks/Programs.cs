@@ -24,8 +24,12 @@ internal static class Programs
         await process.StandardInput.WriteAsync(input).ConfigureAwait(false);
         process.StandardInput.Close();
         await process.WaitForExitAsync().ConfigureAwait(false);
-        return process.ExitCode == 0
-            ? await output.ConfigureAwait(false)
-            : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {process.ExitCode} {await error.ConfigureAwait(false)}");
+        if (process.ExitCode != 0)
+        {
+            string message = await error.ConfigureAwait(false);
+            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {process.ExitCode} {message}");
+        }
+
+        return await output.ConfigureAwait(false);
     }
 }

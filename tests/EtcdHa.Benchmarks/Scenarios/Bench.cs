@@ -7,7 +7,12 @@ internal sealed class Bench : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-benchmark-");
     private int _paths;
 
-    private Bench(string module) => Import = $"Import-Module '{module}'";
+    private Bench(string import, Prompt warm, string guideTool)
+    {
+        Import = import;
+        Warm = warm;
+        PageTool = guideTool;
+    }
 
     public static IReadOnlyList<EtcdMember> Hosts
         => [.. Lab("HOSTS").Split(' ').Select(host => host.Split('=')).Select(host => new EtcdMember(host[0], host[1]))];
@@ -17,20 +22,21 @@ internal sealed class Bench : IDisposable
         => Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(p => Path.Combine(p, "kubeadm")).FirstOrDefault(File.Exists);
 
     public string Import { get; }
-    public Prompt Warm { get; private set; } = null!;
-    public string PageTool { get; private set; } = "openssl";
+    public Prompt Warm { get; }
+    public string PageTool { get; }
 
     public static async Task<Bench> OpenAsync(string module)
     {
-        Bench bench = new(module);
-        bench.Warm = await Prompt.StartAsync();
-        await bench.Warm.RunAsync(bench.Import);
+        string import = $"Import-Module '{module}'";
+        Prompt warm = await Prompt.StartAsync();
+        await warm.RunAsync(import);
+        string guideTool = "openssl";
         if (Kubeadm is { } kubeadm)
         {
-            bench.PageTool = "kubeadm " + (await Programs.RunAsync(kubeadm, "", "version", "-o", "short")).Trim();
+            guideTool = "kubeadm " + (await Programs.RunAsync(kubeadm, "", "version", "-o", "short")).Trim();
         }
 
-        return bench;
+        return new Bench(import, warm, guideTool);
     }
 
     public static string Lab(string name) => Environment.GetEnvironmentVariable("ETCDHA_LAB_" + name)

@@ -41,7 +41,8 @@ internal sealed class DelayingProxy : IDisposable
     private async Task ServeAsync(Socket accepted, string host)
     {
         using Socket client = accepted, server = new(SocketType.Stream, ProtocolType.Tcp);
-        client.NoDelay = server.NoDelay = true;
+        server.NoDelay = true;
+        client.NoDelay = true;
 
         // TCP's own handshake.
         await Task.Delay(_roundTrip);

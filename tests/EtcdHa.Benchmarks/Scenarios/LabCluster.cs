@@ -14,7 +14,9 @@ internal sealed class LabCluster : IDisposable
     public LabCluster(Bench bench, int members = 3, string algorithm = "ECDSA-P256", TimeSpan? roundTrip = null, int firstHost = 0)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(firstHost + members, Bench.Hosts.Count);
-        (_bench, _algorithm, _members) = (bench, algorithm, [.. Bench.Hosts.Skip(firstHost).Take(members)]);
+        _bench = bench;
+        _algorithm = algorithm;
+        _members = [.. Bench.Hosts.Skip(firstHost).Take(members)];
         _proxies = roundTrip is { } late ? [.. _members.Select(m => new DelayingProxy(m.Address, late))] : [];
         Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
         string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
@@ -68,7 +70,13 @@ internal sealed class LabCluster : IDisposable
         return await writer;
     }
 
-    public void Dispose() => Array.ForEach(_proxies, proxy => proxy.Dispose());
+    public void Dispose()
+    {
+        foreach (DelayingProxy proxy in _proxies)
+        {
+            proxy.Dispose();
+        }
+    }
 
     private (string Host, int Port) Way(int member)
         => _proxies.Length == 0 ? (_members[member].Address, 22) : (DelayingProxy.Address, _proxies[member].Port);

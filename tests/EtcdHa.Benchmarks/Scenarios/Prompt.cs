@@ -47,8 +47,12 @@ internal sealed class Prompt : IDisposable
         }
         while (answer?.StartsWith(AnswerPrefix, StringComparison.Ordinal) == false);
 
-        return double.TryParse(answer?[AnswerPrefix.Length..], CultureInfo.InvariantCulture, out double took)
-            ? took : throw new InvalidOperationException($"{line}: {answer}");
+        if (!double.TryParse(answer?[AnswerPrefix.Length..], CultureInfo.InvariantCulture, out double took))
+        {
+            throw new InvalidOperationException($"{line}: {answer}");
+        }
+
+        return took;
     }
 
     public void Dispose()

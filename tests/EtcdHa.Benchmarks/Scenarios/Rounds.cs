@@ -9,9 +9,12 @@ internal static class Rounds
     public static async Task<List<double>[]> TakeAsync(int rounds, params Func<Task<double>>[] rivals)
     {
         List<double>[] values = [.. rivals.Select(_ => new List<double>())];
-        for (int turn = 0; turn < rounds * rivals.Length; turn++)
+        for (int round = 0; round < rounds; round++)
         {
-            values[turn % rivals.Length].Add(Math.Round(await rivals[turn % rivals.Length](), 1));
+            for (int rival = 0; rival < rivals.Length; rival++)
+            {
+                values[rival].Add(Math.Round(await rivals[rival](), 1));
+            }
         }
 
         return values;

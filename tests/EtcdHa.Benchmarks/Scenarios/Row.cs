@@ -40,7 +40,10 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
         return FormattableString.Invariant($"| {What} | {Amount(Value)} | {Rival} | {Amount(RivalValue)} | {Ratio:0.00} | {target} |");
     }
 
-    private string Amount(double? value) => value is null ? ""
-        : Unit == "ms" && value >= 1000 ? FormattableString.Invariant($"{value / 1000:0.0#} s")
-        : FormattableString.Invariant($"{value:0} {Unit}");
+    private string Amount(double? value) => value switch
+    {
+        null => "",
+        >= 1000 when Unit == "ms" => FormattableString.Invariant($"{value / 1000:0.0#} s"),
+        _ => FormattableString.Invariant($"{value:0} {Unit}"),
+    };
 }

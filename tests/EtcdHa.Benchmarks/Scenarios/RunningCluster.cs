@@ -106,7 +106,10 @@ internal static class RunningCluster
         }
         finally
         {
-            Array.ForEach(clusters, cluster => cluster.Dispose());
+            foreach (LabCluster cluster in clusters)
+            {
+                cluster.Dispose();
+            }
         }
     }
 
@@ -149,7 +152,10 @@ internal static class RunningCluster
         }
         finally
         {
-            Array.ForEach(clusters, cluster => cluster.Dispose());
+            foreach (LabCluster cluster in clusters)
+            {
+                cluster.Dispose();
+            }
         }
     }
 

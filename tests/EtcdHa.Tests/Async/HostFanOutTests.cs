@@ -95,7 +95,8 @@ public sealed class HostFanOutTests : IDisposable
     [Fact]
     public void Stopping_the_pipeline_early_cancels_the_running_hosts()
     {
-        (int started, int cancelled) = (0, 0);
+        int started = 0;
+        int cancelled = 0;
         ScriptResult result = Run(["a", "b", "c"], 3, async (output, host, _, token) =>
         {
             Interlocked.Increment(ref started);
@@ -126,7 +127,12 @@ public sealed class HostFanOutTests : IDisposable
         ScriptResult result = Run(["a", "b"], 2, (_, host, progress, _) =>
         {
             progress.Report("Connecting");
-            return host == "b" ? throw new EtcdStagingException(EtcdError.PathNotFound, "b") : Task.CompletedTask;
+            if (host == "b")
+            {
+                throw new EtcdStagingException(EtcdError.PathNotFound, "b");
+            }
+
+            return Task.CompletedTask;
         });
         int parent = result.Progress.First(p => p.Activity == "Test").ActivityId;
         Assert.Equal(["a", "b"], result.Progress.Where(p => p.ParentActivityId == parent).Select(p => p.Activity).Distinct().Order());
@@ -157,7 +163,8 @@ public sealed class HostFanOutTests : IDisposable
         int seen = Volatile.Read(ref target);
         while (value > seen)
         {
-            seen = Interlocked.CompareExchange(ref target, value, seen) is var before && before == seen ? value : before;
+            int before = Interlocked.CompareExchange(ref target, value, seen);
+            seen = before == seen ? value : before;
         }
     }
 

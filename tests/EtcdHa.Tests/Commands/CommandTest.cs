@@ -50,8 +50,15 @@ public abstract class CommandTest : IDisposable
     private protected ErrorRecord Refusal(string script, string errorId, string command)
     {
         ScriptResult result = Session.Invoke(script);
-        ErrorRecord error = Assert.Single(result.Terminating is { } terminating ? [terminating.ErrorRecord, .. result.Errors.Where(e => e.Exception != terminating.ErrorRecord.Exception)] : result.Errors);
-        Assert.Equal($"{errorId},EtcdHa.{(command.StartsWith("Tests.", StringComparison.Ordinal) ? "" : "Commands.")}{command}Command", error.FullyQualifiedErrorId);
+        IReadOnlyList<ErrorRecord> errors = result.Errors;
+        if (result.Terminating is { } terminating)
+        {
+            errors = [terminating.ErrorRecord, .. result.Errors.Where(e => e.Exception != terminating.ErrorRecord.Exception)];
+        }
+
+        ErrorRecord error = Assert.Single(errors);
+        string prefix = command.StartsWith("Tests.", StringComparison.Ordinal) ? "EtcdHa." : "EtcdHa.Commands.";
+        Assert.Equal($"{errorId},{prefix}{command}Command", error.FullyQualifiedErrorId);
         Assert.NotEmpty(error.ErrorDetails.RecommendedAction);
         Assert.NotNull(error.TargetObject);
         Assert.NotEqual(ErrorCategory.NotSpecified, error.CategoryInfo.Category);

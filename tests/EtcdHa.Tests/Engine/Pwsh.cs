@@ -20,7 +20,8 @@ internal static class Pwsh
         Tier.RequireIntegration();
 
         // A test run in the background ignores SIGINT, and its children would inherit that. env restores the default.
-        string[] command = [.. OperatingSystem.IsLinux() ? ["/usr/bin/env", "--default-signal=INT", "dotnet"] : (string[])["dotnet"], "exec", Dll, "-NoProfile", .. arguments];
+        string[] launcher = OperatingSystem.IsLinux() ? ["/usr/bin/env", "--default-signal=INT", "dotnet"] : ["dotnet"];
+        string[] command = [.. launcher, "exec", Dll, "-NoProfile", .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardInput = true,

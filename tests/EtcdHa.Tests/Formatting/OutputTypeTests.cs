@@ -61,12 +61,11 @@ public sealed class OutputTypeTests : IDisposable
 
         // Only the last column can wrap or be truncated, and it must then be wide enough to read.
         bool isShortened = lines.Length > rule + 2 || lines[rule + 1].EndsWith('…');
-        Assert.True(
-            headers.SequenceEqual(lines[rule - 1].Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                && lines.Skip(rule + 2).All(line => string.IsNullOrWhiteSpace(line[..lastColumn]))
-                && !lines[rule + 1][..^1].Contains('…', StringComparison.Ordinal)
-                && (!isShortened || lastColumn <= 78),
-            $"{type.Name}\n{string.Join('\n', lines)}");
+        string shown = $"{type.Name}\n{string.Join('\n', lines)}";
+        Assert.True(headers.SequenceEqual(lines[rule - 1].Split(' ', StringSplitOptions.RemoveEmptyEntries)), shown);
+        Assert.True(lines.Skip(rule + 2).All(line => string.IsNullOrWhiteSpace(line[..lastColumn])), shown);
+        Assert.False(lines[rule + 1][..^1].Contains('…', StringComparison.Ordinal), shown);
+        Assert.True(!isShortened || lastColumn <= 78, shown);
     });
 
     [Fact]

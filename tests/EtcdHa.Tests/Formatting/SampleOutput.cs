@@ -16,7 +16,8 @@ internal static class SampleOutput
 
     public static object Of(Type type)
     {
-        if (new object[] { Topology, Member, Member.SshTarget!, Member.ExtraArgs[0], Topology.Ssh }.FirstOrDefault(known => known.GetType() == type) is { } found)
+        object[] samples = [Topology, Member, Member.SshTarget!, Member.ExtraArgs[0], Topology.Ssh];
+        if (samples.FirstOrDefault(sample => sample.GetType() == type) is { } found)
         {
             return found;
         }
@@ -51,16 +52,19 @@ internal static class SampleOutput
             return list;
         }
 
-        return type == typeof(string) ? Text(property)
-            : type == typeof(object) ? Of(typeof(EtcdStaticPod))
-            : type == typeof(bool) ? true
-            : type == typeof(int) ? 365
-            : type == typeof(double) ? 12.345
-            : type == typeof(TimeSpan) ? TimeSpan.FromSeconds(72.34)
-            : type == typeof(DateTimeOffset) ? new DateTimeOffset(2026, 12, 18, 17, 0, 0, TimeSpan.Zero)
-            : type.IsEnum ? Enum.Parse(type, Enum.GetNames(type).MaxBy(name => name.Length)!)
-            : type.IsPrimitive ? Convert.ChangeType(1234567890, type, null)
-            : Of(type);
+        return type switch
+        {
+            _ when type == typeof(string) => Text(property),
+            _ when type == typeof(object) => Of(typeof(EtcdStaticPod)),
+            _ when type == typeof(bool) => true,
+            _ when type == typeof(int) => 365,
+            _ when type == typeof(double) => 12.345,
+            _ when type == typeof(TimeSpan) => TimeSpan.FromSeconds(72.34),
+            _ when type == typeof(DateTimeOffset) => new DateTimeOffset(2026, 12, 18, 17, 0, 0, TimeSpan.Zero),
+            { IsEnum: true } => Enum.Parse(type, Enum.GetNames(type).MaxBy(name => name.Length)!),
+            { IsPrimitive: true } => Convert.ChangeType(1234567890, type, null),
+            _ => Of(type),
+        };
     }
 
     private static string Text(PropertyInfo property) => property.Name switch

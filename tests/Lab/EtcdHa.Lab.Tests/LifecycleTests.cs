@@ -14,7 +14,8 @@ public sealed class LifecycleTests(OwnClusters clusters)
     public async Task A_cluster_from_the_guide_keeps_its_data_through_renewal_replacement_backup_and_restore()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
-        (LabHost failed, LabHost spare) = (hosts[2], hosts[3]);
+        LabHost failed = hosts[2];
+        LabHost spare = hosts[3];
         LabHost[] members = [hosts[0], hosts[1], spare];
         using var folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
 

@@ -12,7 +12,8 @@ public sealed class RealKubernetesTests
     public async Task A_cluster_is_installed_renewed_changed_backed_up_and_restored_and_no_acknowledged_write_is_lost()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        (LabHost spare, LabHost controlPlane) = (hosts[3], hosts[4]);
+        LabHost spare = hosts[3];
+        LabHost controlPlane = hosts[4];
         using var lab = RealLab.Start();
         using var folder = OperatorFolder.Build(lab.Folder);
         InitControlPlane(folder, controlPlane);
@@ -61,7 +62,8 @@ public sealed class RealKubernetesTests
         const string Restore = "Restore-EtcdCluster -ClusterName 'infra0,infra1,infra2'";
         TimeSpan timeout = TimeSpan.FromMinutes(10);
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        (LabHost spare, LabHost controlPlane) = (hosts[3], hosts[4]);
+        LabHost spare = hosts[3];
+        LabHost controlPlane = hosts[4];
         using var lab = RealLab.Start();
         using var folder = OperatorFolder.Build(lab.Folder);
         InitControlPlane(folder, controlPlane);
@@ -195,7 +197,8 @@ public sealed class RealKubernetesTests
         const string Restore = "T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
         const string Stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
-        (LabHost member, LabHost controlPlane) = (hosts[0], hosts[1]);
+        LabHost member = hosts[0];
+        LabHost controlPlane = hosts[1];
         using var lab = RealLab.Start();
         using var folder = OperatorFolder.Build(lab.Folder, $"{member.Name}={member.Address}");
         InitControlPlane(folder, controlPlane);

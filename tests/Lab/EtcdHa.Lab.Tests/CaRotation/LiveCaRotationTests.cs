@@ -203,7 +203,10 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         Task<string> errors = process.StandardError.ReadToEndAsync();
         while (after > 0 && process.StandardOutput.ReadLine() is { } line)
         {
-            after -= line.EndsWith("trusts the expected CAs", StringComparison.Ordinal) ? 1 : 0;
+            if (line.EndsWith("trusts the expected CAs", StringComparison.Ordinal))
+            {
+                after--;
+            }
         }
 
         if (after == 0)

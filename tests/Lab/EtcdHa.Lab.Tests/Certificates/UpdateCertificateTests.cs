@@ -40,7 +40,10 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         string[] processes = Processes();
         foreach (LabHost host in Hosts)
         {
-            Array.ForEach(Leaves, leaf => Expire(host, leaf));
+            foreach (string leaf in Leaves)
+            {
+                Expire(host, leaf);
+            }
         }
 
         Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
@@ -130,7 +133,10 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
             Run<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -StagingPath $staging" + member);
             EtcdCertificateRequest[] requests = [.. Run<EtcdCertificateRequest>(Update + member)];
             Assert.Equal(4, requests.Length);
-            Array.ForEach(requests, request => Sign(request, request.Name == "etcd/peer" ? $"-extfile '{signed}/one.ext'" : ""));
+            foreach (EtcdCertificateRequest request in requests)
+            {
+                Sign(request, request.Name == "etcd/peer" ? $"-extfile '{signed}/one.ext'" : "");
+            }
 
             ErrorRecord refused = Assert.Single(Run(take).Errors);
             Assert.StartsWith("CertificateRejected,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
@@ -143,7 +149,10 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         finally
         {
             File.Move(elsewhere, key);
-            Array.ForEach(Directory.GetFiles(Cluster.Staging, "*.csr", SearchOption.AllDirectories), File.Delete);
+            foreach (string file in Directory.GetFiles(Cluster.Staging, "*.csr", SearchOption.AllDirectories))
+            {
+                File.Delete(file);
+            }
         }
 
         RequireHealthy();

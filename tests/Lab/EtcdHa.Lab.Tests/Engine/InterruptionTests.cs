@@ -248,7 +248,8 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Write();
         _folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
         MemberData.LoseHost([.. _hosts.Take(3)]);
-        (_moments, _input) = ([0, 2], "");
+        _moments = [0, 2];
+        _input = "";
 
         Interrupt(
             $"Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
@@ -428,10 +429,20 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
             catch { [Console]::Error.WriteLine("$($_.FullyQualifiedErrorId) $_") }
             """);
         Task<string> errors = process.StandardError.ReadToEndAsync();
-        (string? phase, int moment) = (null, 0);
+        string? phase = null;
+        int moment = 0;
         while (process.StandardOutput.ReadLine() is { } line)
         {
-            (phase, moment) = PhaseStart().Match(line) is { Success: true } start ? (start.Groups["id"].Value, 0) : (phase, moment + 1);
+            if (PhaseStart().Match(line) is { Success: true } start)
+            {
+                phase = start.Groups["id"].Value;
+                moment = 0;
+            }
+            else
+            {
+                moment++;
+            }
+
             bool isResult = line.EndsWith(": Completed", StringComparison.Ordinal);
             if (phase is not null && !isResult && signalAt(new(phase, moment, line)) is { } signal)
             {

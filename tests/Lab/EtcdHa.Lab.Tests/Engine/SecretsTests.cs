@@ -127,7 +127,9 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     {
         ScriptResult result = _session.Run($". {{ {script} }} | ForEach-Object {{ $_ | Out-Default; $_ }}", TimeSpan.FromMinutes(4));
         Assert.True(result.Terminating is null, $"{result.Terminating} {string.Join("; ", result.Errors)}");
-        Assert.True(result.Errors.Count > 0 == error is not null, string.Join("; ", result.Errors));
+        bool hasErrors = result.Errors.Count > 0;
+        bool expectsErrors = error is not null;
+        Assert.True(hasErrors == expectsErrors, string.Join("; ", result.Errors));
         Assert.All(result.Errors, e => Assert.StartsWith(error!, e.FullyQualifiedErrorId, StringComparison.Ordinal));
         _said.AddRange(result.Output.Where(o => o is not null).SelectMany(o => o.BaseObject.GetType().GetProperties()
             .Where(p => p.GetIndexParameters().Length == 0).Select(p => $"{p.Name}={p.GetValue(o.BaseObject)}").Append(o.ToString())));

@@ -49,7 +49,10 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
                 {
                     // The command has started the kubelet, and now waits for it.
                     Host.Root("until systemctl show -p SubState kubelet | grep -q auto-restart; do sleep 0.1; done; sleep 0.5");
-                    dropped = isDead ? Firewall.Drop($"ip daddr {Host.Address} tcp dport 22") : null;
+                    if (isDead)
+                    {
+                        dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
+                    }
                 });
             }
             finally

@@ -57,12 +57,15 @@ internal sealed class ClusterWatch : IAsyncDisposable
 
     public async Task UntilAsync(Func<WatchReport, bool> isSeen)
     {
-        for (long start = Stopwatch.GetTimestamp(); !isSeen(Seen()); await Task.Delay(Period).ConfigureAwait(false))
+        long start = Stopwatch.GetTimestamp();
+        while (!isSeen(Seen()))
         {
             if (Stopwatch.GetElapsedTime(start) > LabSession.DefaultTimeout)
             {
                 throw new TimeoutException($"The watch did not see the expected state: {Seen()}");
             }
+
+            await Task.Delay(Period).ConfigureAwait(false);
         }
     }
 
@@ -73,11 +76,20 @@ internal sealed class ClusterWatch : IAsyncDisposable
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await _looking.ConfigureAwait(false);
-        for (int i = 0; i < _writers.Length && await _writers[i].DeleteAsync(WriteDeadline, CancellationToken.None).ConfigureAwait(false) is not null; i++)
+        foreach (WatchedEndpoint writer in _writers)
         {
+            string? error = await writer.DeleteAsync(WriteDeadline, CancellationToken.None).ConfigureAwait(false);
+            if (error is null)
+            {
+                break;
+            }
         }
 
-        Array.ForEach([.. _readers, .. _writers], endpoint => endpoint.Dispose());
+        foreach (WatchedEndpoint endpoint in _readers.Concat(_writers))
+        {
+            endpoint.Dispose();
+        }
+
         _stop.Dispose();
     }
 

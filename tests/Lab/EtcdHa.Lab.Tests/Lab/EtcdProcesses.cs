@@ -20,7 +20,11 @@ internal sealed partial class EtcdProcesses
     private readonly string[] _hosts;
     private int _count;
 
-    private EtcdProcesses(string lab, string[] hosts) => (_lab, _hosts) = (lab, hosts);
+    private EtcdProcesses(string lab, string[] hosts)
+    {
+        _lab = lab;
+        _hosts = hosts;
+    }
 
     /// <summary>Null if the hosts have their own kernels, whose processes this machine cannot see.</summary>
     public static EtcdProcesses? OfThisLab() => LabEnvironment.Driver == "nspawn"
@@ -31,11 +35,17 @@ internal sealed partial class EtcdProcesses
     public IReadOnlyDictionary<string, int> Count()
     {
         var found = _hosts.ToDictionary(h => h, _ => 0);
-        bool isFull = _count++ % Youth == 0;
+        bool checksAll = _count % Youth == 0;
+        _count++;
         foreach (string directory in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(directory.AsSpan(6), NumberStyles.None, CultureInfo.InvariantCulture, out int process)
-                || (!isFull && _others.TryGetValue(process, out int since) && _count - since > Youth))
+            if (!int.TryParse(directory.AsSpan(6), NumberStyles.None, CultureInfo.InvariantCulture, out int process))
+            {
+                continue;
+            }
+
+            bool isOld = _others.TryGetValue(process, out int since) && _count - since > Youth;
+            if (isOld && !checksAll)
             {
                 continue;
             }

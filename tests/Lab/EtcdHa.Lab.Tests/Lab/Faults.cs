@@ -33,7 +33,13 @@ internal static class Faults
             Firewall.DropBetweenHosts($"ip daddr {host.Address} tcp dport {{ 2379, 2380 }}"),
             Firewall.DropBetweenHosts($"ip saddr {host.Address} tcp dport {{ 2379, 2380 }}"),
         ];
-        return new PlantedFault(() => Array.ForEach(closed, path => path.Dispose()));
+        return new PlantedFault(() =>
+        {
+            foreach (IDisposable rule in closed)
+            {
+                rule.Dispose();
+            }
+        });
     }
 
     /// <summary>Stops the kubelet. etcd keeps running.</summary>

@@ -83,7 +83,8 @@ internal static class HostChangingCommands
             string expected = exceptions.GetValueOrDefault(name, refusal);
             bool isWhatIf = expected == "-WhatIf";
             string actual = folder.ErrorOf(isWhatIf ? script + " -WhatIf" : script);
-            if (!(isWhatIf ? "" : expected).Split('|').Contains(actual))
+            string[] accepted = isWhatIf ? [""] : expected.Split('|');
+            if (!accepted.Contains(actual))
             {
                 wrong.Add($"{name}: expected '{expected}', got '{actual}'");
             }

@@ -34,7 +34,9 @@ internal sealed class KubernetesClient : IAsyncDisposable
         _http = new HttpClient(new SocketsHttpHandler
         {
             UseProxy = false,
-            PooledConnectionLifetime = TimeSpan.Zero, // Every request connects, so none is sent to a server that is already shutting down.
+
+            // Every request connects, so none is sent to a server that is already shutting down.
+            PooledConnectionLifetime = TimeSpan.Zero,
             SslOptions =
             {
                 ClientCertificates = [_identity],
@@ -101,14 +103,16 @@ internal sealed class KubernetesClient : IAsyncDisposable
 
     private async Task<(int Acknowledged, string[] Failures)> MeasureAsync(string step, Action action)
     {
-        int acknowledgedBefore = 0, acknowledged = 0;
+        int acknowledgedBefore = 0;
+        int acknowledged = 0;
         string[] failures = [];
         Paused(() => acknowledgedBefore = _acknowledged.Count);
         DateTime start = DateTime.UtcNow;
         action();
         Paused(() =>
         {
-            (acknowledged, failures) = (_acknowledged.Count - acknowledgedBefore, [.. _failures]);
+            acknowledged = _acknowledged.Count - acknowledgedBefore;
+            failures = [.. _failures];
             _failures.Clear();
         });
         TestContext.Current.TestOutputHelper?.WriteLine($"{start:T} to {DateTime.UtcNow:T} {step}: {acknowledged} writes acknowledged, {failures.Length} failed");

@@ -75,7 +75,11 @@ public static class LabEnvironment
     internal static System.Security.SecureString Secure(string text)
     {
         var secret = new System.Security.SecureString();
-        Array.ForEach(text.ToCharArray(), secret.AppendChar);
+        foreach (char character in text)
+        {
+            secret.AppendChar(character);
+        }
+
         return secret;
     }
 

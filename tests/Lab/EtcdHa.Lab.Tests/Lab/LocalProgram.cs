@@ -45,7 +45,13 @@ internal static class LocalProgram
 /// <summary>The exit code and output of a program.</summary>
 internal sealed record ProgramResult(string Command, int ExitCode, string Output, string Errors)
 {
-    public ProgramResult RequireSuccess() => ExitCode == 0
-        ? this
-        : throw new InvalidOperationException($"{Command} ended with exit code {ExitCode}: {Errors}{Output}");
+    public ProgramResult RequireSuccess()
+    {
+        if (ExitCode != 0)
+        {
+            throw new InvalidOperationException($"{Command} ended with exit code {ExitCode}: {Errors}{Output}");
+        }
+
+        return this;
+    }
 }

@@ -9,7 +9,7 @@ internal static partial class ManifestForms
     /// <summary>Where <see cref="ConfigurationFile"/> expects its file.</summary>
     public const string ConfigurationPath = "/etc/etcd/etcd.conf.yaml";
 
-    /// <c>- --name</c>, <c>- infra0</c>. Go accepts the value of a Boolean flag only after an equals sign.
+    /// <summary><c>- --name</c>, <c>- infra0</c>. Go accepts the value of a Boolean flag only after an equals sign.</summary>
     public static string TwoWords(string manifest) => Flag().Replace(manifest, flag =>
         IsSwitch(flag) ? flag.Value : $"    - --{flag.Groups["name"].Value}\n    - {Quoted(flag)}\n");
 
@@ -29,7 +29,9 @@ internal static partial class ManifestForms
             .Replace("    volumeMounts:\n", $"    volumeMounts:\n    - mountPath: {folder}\n      name: etcd-config\n", StringComparison.Ordinal)
             .Replace("  volumes:\n", $"  volumes:\n  - hostPath:\n      path: {folder}\n      type: DirectoryOrCreate\n    name: etcd-config\n", StringComparison.Ordinal);
         ILookup<string, string> sections = Flag().Matches(manifest).ToLookup(Section, Setting);
-        return (changed, string.Concat(sections.SelectMany(section => section.Key.Length == 0 ? section : section.Select(line => "  " + line).Prepend(section.Key + ":\n"))));
+        IEnumerable<string> lines = sections.SelectMany(section =>
+            section.Key.Length == 0 ? section : section.Select(line => "  " + line).Prepend(section.Key + ":\n"));
+        return (changed, string.Concat(lines));
     }
 
     private static string WithoutFlags(string manifest, string instead)
@@ -48,14 +50,19 @@ internal static partial class ManifestForms
         string name = flag.Groups["name"].Value;
         string value = flag.Groups["value"].Value;
         bool isTime = value.EndsWith('s') && int.TryParse(value.AsSpan(0, value.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
-        return $"{(Section(flag) == "peer-transport-security" ? name["peer-".Length..] : name)}: {(isTime ? value[..^1] + "000000000" : value)}\n";
+        string key = Section(flag) == "peer-transport-security" ? name["peer-".Length..] : name;
+        string setting = isTime ? value[..^1] + "000000000" : value;
+        return $"{key}: {setting}\n";
     }
 
     private static bool IsSwitch(Match flag) => flag.Groups["value"].Value is "true" or "false";
 
     // The kubelet rejects an unquoted number as an argument.
     private static string Quoted(Match flag)
-        => flag.Groups["value"].Value is var value && value.All(char.IsAsciiDigit) ? $"\"{value}\"" : value;
+    {
+        string value = flag.Groups["value"].Value;
+        return value.All(char.IsAsciiDigit) ? $"\"{value}\"" : value;
+    }
 
     [GeneratedRegex(@"^    - --(?<name>[a-z-]+)=(?<value>.*)\n", RegexOptions.Multiline)]
     private static partial Regex Flag();

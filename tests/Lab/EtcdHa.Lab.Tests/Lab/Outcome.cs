@@ -11,8 +11,7 @@ internal sealed record Outcome(IReadOnlyList<string> Members, IReadOnlyList<Erro
     public static Outcome Of(ScriptResult result)
     {
         Assert.Null(result.Terminating);
-        string[] members = [.. result.Output.Select(o => o.BaseObject)
-            .Select(o => o is EtcdMemberResult row ? row.Member.Name : o is EtcdEndpointHealth health ? health.Member!.Name : o.ToString()!).Distinct().Order()];
+        string[] members = [.. result.Output.Select(o => MemberName(o.BaseObject)).Distinct().Order()];
         return new Outcome(members, result.Errors);
     }
 
@@ -24,4 +23,11 @@ internal sealed record Outcome(IReadOnlyList<string> Members, IReadOnlyList<Erro
         Assert.Contains(member, error.ToString(), StringComparison.Ordinal);
         Assert.False(string.IsNullOrWhiteSpace(error.ErrorDetails.RecommendedAction));
     }
+
+    private static string MemberName(object output) => output switch
+    {
+        EtcdMemberResult row => row.Member.Name,
+        EtcdEndpointHealth health => health.Member!.Name,
+        _ => output.ToString()!,
+    };
 }

@@ -88,6 +88,9 @@ internal sealed class S3Server : IDisposable
         _server.WaitForExit();
         _server.Dispose();
         _folder.Delete(recursive: true);
-        _hosts.ForEach(host => host.Root("rm -rf /usr/local/bin/rclone /etc/etcdha"));
+        foreach (LabHost host in _hosts)
+        {
+            host.Root("rm -rf /usr/local/bin/rclone /etc/etcdha");
+        }
     }
 }

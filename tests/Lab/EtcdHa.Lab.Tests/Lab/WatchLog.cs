@@ -55,9 +55,13 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         lock (_lock)
         {
             _lines.Clear();
-            _begin = _written = Stopwatch.GetTimestamp();
+            _begin = Stopwatch.GetTimestamp();
+            _written = _begin;
             _calmWrite = wasCalm ? _worstWrite : null;
-            (_writes, _failedWrites, _worstGap, _worstWrite) = (0, 0, TimeSpan.Zero, TimeSpan.Zero);
+            _writes = 0;
+            _failedWrites = 0;
+            _worstGap = TimeSpan.Zero;
+            _worstWrite = TimeSpan.Zero;
             _minHealthy = Healthy;
             _minProcesses = _processes?.Values.Sum();
             _mostOnOneHost = _processes?.Values.Max();
@@ -83,9 +87,10 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
     {
         lock (_lock)
         {
-            bool changed = error is null != _errors[host] is null;
+            bool wasHealthy = _errors[host] is null;
+            bool isHealthy = error is null;
             _errors[host] = error;
-            if (changed)
+            if (isHealthy != wasHealthy)
             {
                 _minHealthy = Math.Min(_minHealthy, Healthy);
                 Say($"{Healthy} healthy; {host}: {error ?? "answers"}");

@@ -29,13 +29,16 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(patience);
-        string? error;
-        while ((error = await CallAsync("Range", Range, limit.Token).ConfigureAwait(false)) is "etcdserver: leader changed" or "etcdserver: no leader")
+        while (true)
         {
+            string? error = await CallAsync("Range", Range, limit.Token).ConfigureAwait(false);
+            if (error is not ("etcdserver: leader changed" or "etcdserver: no leader"))
+            {
+                return error;
+            }
+
             await Task.Delay(ElectionPause, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        return error;
     }
 
     /// <summary>Returns the error, or null on success.</summary>
@@ -156,7 +159,12 @@ internal sealed class ClientIdentities(string staging)
                 _seen[pem] = X509Certificate2.CreateFromPem(pem, File.ReadAllText(Path.ChangeExtension(file, ".key")));
             }
 
-            return _seen.Count > 0 ? _seen.Values.ElementAt(_turn++ % _seen.Count) : throw new IOException($"There is no client certificate in {staging}.");
+            if (_seen.Count == 0)
+            {
+                throw new IOException($"There is no client certificate in {staging}.");
+            }
+
+            return _seen.Values.ElementAt(_turn++ % _seen.Count);
         }
     }
 }

@@ -233,7 +233,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     [LabFact]
     public async Task No_member_is_restarted_while_two_of_five_voters_are_down_and_missing_from_the_topology()
     {
-        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5), known = [.. hosts.Take(3)];
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        IReadOnlyList<LabHost> known = [.. hosts.Take(3)];
         using LabSession session = Begin(hosts, out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");

@@ -18,7 +18,8 @@ internal sealed class StackedCluster : IDisposable
     public StackedCluster(string root)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        (Old, New) = ([.. hosts.Take(2)], [.. hosts.Skip(2)]);
+        Old = [.. hosts.Take(2)];
+        New = [.. hosts.Skip(2)];
         using (var builder = OperatorFolder.Create(root + "/builder", string.Join(", ", Old.Select(h => $"{h.Name}={h.Address}"))))
         {
             File.AppendAllText(builder.TopologyFile, "extraArgs:\n  listen-client-urls: https://0.0.0.0:2379\n  max-wals: \"7\"\n");

@@ -22,7 +22,11 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
 
         output += runbook.RunUntil("the secret key is no longer valid");
         Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
-        Array.ForEach(Members, host => host.Root($"sed -i 's/SECRET_ACCESS_KEY=/&old/' {S3Server.CredentialsFile}"));
+        foreach (LabHost host in Members)
+        {
+            host.Root($"sed -i 's/SECRET_ACCESS_KEY=/&old/' {S3Server.CredentialsFile}");
+        }
+
         LabHost leader = Leader();
         Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
 
@@ -33,7 +37,10 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         EtcdFinding finding = Assert.Single(status.Findings, f => f.Id == EtcdFindingId.BackupNotCopied);
         Assert.Equal((EtcdClusterState.Degraded, leader.Name), (status.State, finding.Member));
         Assert.StartsWith("Register-EtcdBackupSchedule", finding.Actions[0].Command, StringComparison.Ordinal);
-        Array.ForEach(Members, host => host.Root($"sed -i 's/KEY=old/KEY=/' {S3Server.CredentialsFile}"));
+        foreach (LabHost host in Members)
+        {
+            host.Root($"sed -i 's/KEY=old/KEY=/' {S3Server.CredentialsFile}");
+        }
 
         output += runbook.RunUntil("rclone downloads the backups");
         Assert.Equal((EtcdBackupScheduleState.Ok, 0), (Schedule().State, Schedule().Hosts.Sum(h => h.PendingCopies)));

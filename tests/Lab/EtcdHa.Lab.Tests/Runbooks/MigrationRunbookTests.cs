@@ -24,7 +24,8 @@ public sealed class MigrationRunbookTests : IDisposable
     public MigrationRunbookTests()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        (_external, _controlPlane) = ([.. hosts.Take(3)], [.. hosts.Skip(3)]);
+        _external = [.. hosts.Take(3)];
+        _controlPlane = [.. hosts.Skip(3)];
         _lab = RealLab.Start();
         _workstation = new();
     }

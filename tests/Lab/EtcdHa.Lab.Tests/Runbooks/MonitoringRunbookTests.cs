@@ -34,7 +34,11 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         Assert.Contains("etcdha_cluster_state{", File.ReadAllText(Workstation.Folder + "/metrics/etcd.prom"), StringComparison.Ordinal);
 
         string[] units = ["etcd-job@.service", "etcd-renew.timer", "etcd-defrag.timer", "etcd-monitor.timer"];
-        Array.ForEach(units, unit => Spare.Write("/root/" + unit, File.ReadAllText($"{Workstation.Folder}/{unit}")));
+        foreach (string unit in units)
+        {
+            Spare.Write("/root/" + unit, File.ReadAllText($"{Workstation.Folder}/{unit}"));
+        }
+
         Assert.Empty(Spare.Root("cd /root; systemd-analyze verify ./etcd-*.timer ./etcd-job@renew.service 2>&1"));
 
         // A scheduler starts a new process, which has to load the module, cannot prompt, and reports a failure by its exit code.

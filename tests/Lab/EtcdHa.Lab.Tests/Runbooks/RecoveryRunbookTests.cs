@@ -1,4 +1,6 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Runbooks;
 
@@ -45,7 +47,11 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         // The empty cluster passes the old revision, and is backed up twice.
         Members[0].Ctl("for i in $(seq 8); do ctl put new $i; done");
-        Array.ForEach([.. Members, .. Members], host => host.Root("systemctl start etcdha-backup"));
+        foreach (LabHost host in Members.Concat(Members))
+        {
+            host.Root("systemctl start etcdha-backup");
+        }
+
         Assert.Contains("lost data", string.Concat(Succeed("Backup-EtcdCluster ./etcd.yaml ./backups").Warnings), StringComparison.Ordinal);
         Assert.Empty(Succeed("Remove-EtcdBackup ./backups -KeepLast 1 -PassThru -Confirm:$false").Output);
         using RunbookRun runbook = Open("data-loss.md");
@@ -186,8 +192,9 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
     private string ErrorOf(string script)
     {
-        EtcdHa.Tests.Engine.ScriptResult result = Workstation.Session.Run(script, OperatorFolder.Timeout);
-        return (result.Terminating?.ErrorRecord ?? (result.Errors is [var first, ..] ? first : null))?.FullyQualifiedErrorId.Split(',')[0] ?? "";
+        ScriptResult result = Workstation.Session.Run(script, OperatorFolder.Timeout);
+        ErrorRecord? error = result.Terminating?.ErrorRecord ?? (result.Errors is [var first, ..] ? first : null);
+        return error?.FullyQualifiedErrorId.Split(',')[0] ?? "";
     }
 
     private IDisposable InstallAndBackUp()

@@ -66,7 +66,8 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
     {
         while (line.Length > Width)
         {
-            int end = line.LastIndexOf(' ', Width) is > 0 and int space ? space : Width;
+            int space = line.LastIndexOf(' ', Width);
+            int end = space > 0 ? space : Width;
             yield return line[..end].TrimEnd();
             line = line[end..].TrimStart();
         }
@@ -106,6 +107,10 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
 
         // Drops blank lines at both ends and repeated blank lines.
         static string Join(string[] all)
-            => string.Join('\n', all.Where((line, i) => line.Length > 0 || (i > 0 && all[i - 1].Length > 0))).Trim('\n') is { Length: > 0 } joined ? joined + "\n" : "";
+        {
+            IEnumerable<string> kept = all.Where((line, i) => line.Length > 0 || (i > 0 && all[i - 1].Length > 0));
+            string joined = string.Join('\n', kept).Trim('\n');
+            return joined.Length > 0 ? joined + "\n" : "";
+        }
     }
 }

@@ -15,7 +15,9 @@ public abstract class RunbookTest : IDisposable
     {
         ArgumentNullException.ThrowIfNull(clusters);
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
-        (Members, Spare, ControlPlane) = ([.. hosts.Take(3)], hosts[3], hosts[4]);
+        Members = [.. hosts.Take(3)];
+        Spare = hosts[3];
+        ControlPlane = hosts[4];
         clusters.Reset();
 
         // The lab has no registry, which every preflight check would otherwise report.

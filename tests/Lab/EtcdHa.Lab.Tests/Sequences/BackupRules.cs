@@ -54,8 +54,9 @@ internal sealed class BackupRules(string folder, Clients clients)
             long best = host.Backups.Select(name => RevisionOf(host.Host, name)).DefaultIfEmpty().Max();
             ViolationException.ThrowIf(best < BestOn(host.Host), "g", $"the backup with revision {BestOn(host.Host)} was deleted from {host.Host}");
             _bestOnHost[host.Host] = best;
+            bool wasEncrypting = _encrypting.Remove(host.Host);
             ViolationException.ThrowIf(
-                _encrypting.Remove(host.Host) && host is { CopiesBackups: true, EncryptsCopies: false }, "g",
+                wasEncrypting && host is { CopiesBackups: true, EncryptsCopies: false }, "g",
                 $"{host.Host} no longer encrypts the copies of its backups");
             if (host.EncryptsCopies)
             {
@@ -72,7 +73,8 @@ internal sealed class BackupRules(string folder, Clients clients)
         if (!_revisions.TryGetValue(snapshot, out long revision))
         {
             bool hasData = File.ReadAllBytes(snapshot).AsSpan().IndexOf(Encoding.ASCII.GetBytes(FirstKey)) >= 0;
-            _revisions[snapshot] = revision = hasData ? Observer.RevisionOfSnapshot(snapshot) : 0;
+            revision = hasData ? Observer.RevisionOfSnapshot(snapshot) : 0;
+            _revisions[snapshot] = revision;
         }
 
         return revision;
@@ -83,7 +85,8 @@ internal sealed class BackupRules(string folder, Clients clients)
         if (!_revisions.TryGetValue($"{host}:{name}", out long revision))
         {
             bool hasData = host.TryRoot($"grep -qaF '{FirstKey}' /var/lib/etcdha/backups/{name}").ExitCode == 0;
-            _revisions[$"{host}:{name}"] = revision = hasData ? long.Parse(name.Split("-r")[^1][..^".db".Length], provider: null) : 0;
+            revision = hasData ? long.Parse(name.Split("-r")[^1][..^".db".Length], provider: null) : 0;
+            _revisions[$"{host}:{name}"] = revision;
         }
 
         return revision;

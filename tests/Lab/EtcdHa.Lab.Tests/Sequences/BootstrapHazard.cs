@@ -15,9 +15,19 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
     {
         _wiped.RemoveWhere(host => !MayBootstrap(now[host]) || now[host].Data is not null);
         bool hasLog = _wiped.Any(host => now[host].HasData);
-        _wiped.UnionWith(fault == "wipe" ? targets.Where(host => MayBootstrap(now[host])) : []);
+        if (fault == "wipe")
+        {
+            _wiped.UnionWith(targets.Where(host => MayBootstrap(now[host])));
+        }
+
         bool hasWitness = now.Serving.Select(facts => facts.Host).Except(targets).Any(IsWitness);
-        return _wiped.Count > initialSize / 2 && !(fault == "wipe" && _wiped.All(IsUndisturbed) && !hasLog && hasWitness);
+        if (_wiped.Count <= initialSize / 2)
+        {
+            return false;
+        }
+
+        bool startsWithoutLog = fault == "wipe" && _wiped.All(IsUndisturbed) && !hasLog;
+        return !(startsWithoutLog && hasWitness);
 
         bool IsUndisturbed(LabHost host) => !faults.IsAffected(host) && !now[host].HasExpiredCertificate;
 

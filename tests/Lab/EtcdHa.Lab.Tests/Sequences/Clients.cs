@@ -51,7 +51,8 @@ internal sealed class Clients : IDisposable
         using var endpoint = new WatchedEndpoint(host, identities);
         while (!_stop.IsCancellationRequested)
         {
-            (string key, Write? earlier) = (Prefix + Interlocked.Increment(ref _count), _newest);
+            string key = Prefix + Interlocked.Increment(ref _count);
+            Write? earlier = _newest;
             (string? error, ulong clusterId, long revision) = await endpoint.PutAsync(key, TimeSpan.FromSeconds(1), _stop.Token);
             lock (_lock)
             {

@@ -38,7 +38,13 @@ internal sealed record Call(
 
     /// <summary>The members in the topology that was saved with the snapshot.</summary>
     public IReadOnlyList<Member> SavedMembers
-        => Path.ChangeExtension(Snapshot, "cluster/topology.yaml") is var saved && File.Exists(saved) ? TopologyFile.Read(saved).Members : [];
+    {
+        get
+        {
+            string saved = Path.ChangeExtension(Snapshot, "cluster/topology.yaml");
+            return File.Exists(saved) ? TopologyFile.Read(saved).Members : [];
+        }
+    }
 
     public bool AllTargets(Observation after, Func<HostFacts, bool> holds) => Targets.All(member => holds(after[member.Host]));
 

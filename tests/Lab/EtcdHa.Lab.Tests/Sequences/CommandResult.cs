@@ -18,15 +18,37 @@ internal sealed partial record CommandResult(IReadOnlyList<string> Lines, bool I
     public bool IsRefused => !IsKilled && Errors.Any() && Errors.All(words => words[1] == "Refused");
 
     /// <summary>The first command that the error recommends without a condition or a placeholder; null if there is none.</summary>
-    public string? RecommendedCommand => IsKilled || !Errors.Any() ? null
-        : Recommendation().Match(Errors.First()[3]) is { Success: true } match ? match.Groups["command"].Value : null;
+    public string? RecommendedCommand
+    {
+        get
+        {
+            if (IsKilled || !Errors.Any())
+            {
+                return null;
+            }
+
+            Match match = Recommendation().Match(Errors.First()[3]);
+            return match.Success ? match.Groups["command"].Value : null;
+        }
+    }
 
     private IEnumerable<string[]> Errors
         => Lines.Where(line => line.StartsWith(ErrorPrefix, StringComparison.Ordinal)).Select(line => line.Split(' ', 4));
 
-    public override string ToString() => IsKilled ? $"killed in {Lines.Last(line => line.StartsWith('[')).Split(':')[0]}"
-        : Errors.Any() ? $"{(IsRefused ? "refused" : "failed")} {string.Join(',', ErrorIds)}"
-        : IsSuccess ? "ok" : "skipped";
+    public override string ToString()
+    {
+        if (IsKilled)
+        {
+            return $"killed in {Lines.Last(line => line.StartsWith('[')).Split(':')[0]}";
+        }
+
+        if (Errors.Any())
+        {
+            return $"{(IsRefused ? "refused" : "failed")} {string.Join(',', ErrorIds)}";
+        }
+
+        return IsSuccess ? "ok" : "skipped";
+    }
 
     [GeneratedRegex(@"(?<!\n {6})(?<command>\$topology = [^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?<command>[^<\n]+)(\n|$)", RegexOptions.None, 1000)]
     private static partial Regex Recommendation();

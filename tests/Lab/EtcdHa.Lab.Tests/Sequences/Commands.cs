@@ -92,22 +92,9 @@ internal static class Commands
         new("rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Backups}' -Rollback {c.RestoreOptions}", IsRestored),
         new("restore-single", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
             (c, after) => IsHealthyVoter(after, c.Member.Name) && after.MemberList.Count == 1),
-        new("restore-new-hosts", 1, 10,
-            c => c.Topology.Members.Where(m => m != c.Member && c.Before[m.Host] is { IsReachable: true, HasData: false }).Take(c.FreeHosts.Count)
-                .Select(m => $"{m.Name}={NewHost}").ToArray() is { Length: > 0 } moved
-                ? $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -Address {string.Join(", ", moved)} {c.RestoreOptions}" : null,
-            IsRestored),
-
-        // The command gets only the backup and the CA key. It finds the cluster only through a host that is still in that backup.
-        new("rebuild", 1, 12,
-            c => !c.SavedMembers.Any(m => c.Topology.Members.Any(now => now.Host == m.Host) && c.Before[m.Host].IsReachable) ? null
-                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Destination {Workstation.Rebuilt} "
-                    + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {c.RestoreOptions}",
-            (c, after) => IsRestoredFromSnapshot(c with { Topology = c.Current() }, after)),
-        new("drill", 2, 12,
-            c => c.FreeHosts is not [var free, ..] || free == ControlPlane || c.SavedMembers.Count == 0 ? null
-                : $"Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{c.Number} "
-                    + $"-Address {(c.SavedMembers.FirstOrDefault(m => m.Name == c.Member.Name) ?? c.SavedMembers[0]).Name}={NewHost}",
+        new("restore-new-hosts", 1, 10, RestoreOnNewHosts, IsRestored),
+        new("rebuild", 1, 12, Rebuild, (c, after) => IsRestoredFromSnapshot(c with { Topology = c.Current() }, after)),
+        new("drill", 2, 12, Drill,
             (c, after) => c.Before.Serving.All(old => after.Serving.All(host => host.Data!.ClusterId == old.Data!.ClusterId))),
         new("end-drill", 1, 2, c => c.Drill is null ? null : $"Uninstall-EtcdCluster '{c.Drill}'", NothingToObserve),
         new("client-files", 1, 2,
@@ -123,6 +110,50 @@ internal static class Commands
 
     private static string SetFlag(Call call) => $"$t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('max-wals={call.Number + 10}'); "
         + "$t | Export-EtcdTopology ./etcd.yaml -Force";
+
+    private static string? RestoreOnNewHosts(Call call)
+    {
+        string[] moved =
+        [
+            .. call.Topology.Members
+                .Where(member => member != call.Member && call.Before[member.Host] is { IsReachable: true, HasData: false })
+                .Take(call.FreeHosts.Count)
+                .Select(member => $"{member.Name}={NewHost}"),
+        ];
+        if (moved.Length == 0)
+        {
+            return null;
+        }
+
+        return $"T | Restore-EtcdCluster -FromMember {call.Member.Name} -Address {string.Join(", ", moved)} {call.RestoreOptions}";
+    }
+
+    // The command gets only the backup and the CA key. It finds the cluster only through a host that is still in that backup.
+    private static string? Rebuild(Call call)
+    {
+        bool findsCluster = call.SavedMembers.Any(saved =>
+            call.Topology.Members.Any(member => member.Host == saved.Host) && call.Before[saved.Host].IsReachable);
+        if (!findsCluster)
+        {
+            return null;
+        }
+
+        return $"Restore-EtcdCluster -SnapshotPath '{call.Snapshot}' -Destination {Workstation.Rebuilt} "
+            + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {call.RestoreOptions}";
+    }
+
+    private static string? Drill(Call call)
+    {
+        bool hasFreeHost = call.FreeHosts.Count > 0 && call.FreeHosts[0] != ControlPlane;
+        if (!hasFreeHost || call.SavedMembers.Count == 0)
+        {
+            return null;
+        }
+
+        Member copied = call.SavedMembers.FirstOrDefault(saved => saved.Name == call.Member.Name) ?? call.SavedMembers[0];
+        return $"Restore-EtcdCluster -SnapshotPath '{call.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{call.Number} "
+            + $"-Address {copied.Name}={NewHost}";
+    }
 
     private static bool HasFlag(Call call, Observation after)
         => call.AllTargets(after, host => host.Process.Contains($"--max-wals={call.Number + 10}", StringComparison.Ordinal));
@@ -141,9 +172,20 @@ internal static class Commands
         => after.MemberList.Any(member => member.Name == name && !member.IsLearner && after[member.Host].Data is not null);
 
     // A resumed repair finds the new member in the list already, so the ID must change only if the member was a voter that did not answer.
-    private static bool IsReplaced(Call call, Observation after) => IsHealthyVoter(after, call.Member.Name)
-        && (call.Before.Listed(call.Member.Host) is not { IsLearner: false } old || call.Before[old.Host].Data is not null
-            || after.MemberList.All(member => member.Id != old.Id));
+    private static bool IsReplaced(Call call, Observation after)
+    {
+        if (!IsHealthyVoter(after, call.Member.Name))
+        {
+            return false;
+        }
+
+        if (call.Before.Listed(call.Member.Host) is not { IsLearner: false } old || call.Before[old.Host].Data is not null)
+        {
+            return true;
+        }
+
+        return after.MemberList.All(member => member.Id != old.Id);
+    }
 
     private static bool IsRestored(Call call, Observation after)
         => call.Topology.Members.Except(call.Unreachable).All(member => IsHealthyVoter(after, member.Name));

@@ -30,11 +30,12 @@ internal sealed class DataRules(Clients clients)
         LabHost[] remaining = [.. before.Voters.Except(hosts).Where(host => before[host].HasData)];
         bool hasLostMajority = remaining.Length <= before.Voters.Length / 2;
         bool mayElectStaleMember = mayRejoin && remaining.Any(host => before[host].Data is null);
-        if (hosts.Intersect(before.Voters).Any() && (hasLostMajority || mayElectStaleMember))
+        bool hasHitVoter = hosts.Intersect(before.Voters).Any();
+        if (mayRejoin && hasHitVoter && (hasLostMajority || mayElectStaleMember))
         {
             // Without any remaining member, the next restore decides what is lost.
             long safe = remaining.Select(RevisionHeldBy).Where(revision => revision > 0).DefaultIfEmpty(long.MaxValue).Min();
-            _destroyed.UnionWith(mayRejoin ? clients.Acknowledged.Where(write => write.Revision > safe) : []);
+            _destroyed.UnionWith(clients.Acknowledged.Where(write => write.Revision > safe));
         }
 
         foreach (LabHost host in hosts)
@@ -77,7 +78,10 @@ internal sealed class DataRules(Clients clients)
             _held.Remove(host.Host);
         }
 
-        _emptied = !now.IsEmptied && now.Voters.All(host => now[host].Data is not null) ? null : _emptied;
+        if (!now.IsEmptied && now.Voters.All(host => now[host].Data is not null))
+        {
+            _emptied = null;
+        }
     }
 
     // The clients keep writing, so two members are compared up to the lower of their revisions.

@@ -38,7 +38,7 @@ internal sealed class InjectedFaults(string root, string staging, string backups
             return;
         }
 
-        Array.ForEach(hosts, fault switch
+        Action<LabHost> inject = fault switch
         {
             "cut" => Cut,
             "isolate" => Isolate,
@@ -49,7 +49,11 @@ internal sealed class InjectedFaults(string root, string staging, string backups
             "expire" => Expire,
             "reuse" or "reuse-old-host" => Reuse,
             _ => throw new ArgumentException($"There is no fault {fault}.", nameof(fault)),
-        });
+        };
+        foreach (LabHost host in hosts)
+        {
+            inject(host);
+        }
     }
 
     public void Reinstall(LabHost host)
@@ -78,7 +82,11 @@ internal sealed class InjectedFaults(string root, string staging, string backups
         }
 
         _gone.Clear();
-        _full.ToList().ForEach(DataDisk.Free);
+        foreach (LabHost host in _full)
+        {
+            DataDisk.Free(host);
+        }
+
         _unreachable.Clear();
         _split.Clear();
         _full.Clear();

@@ -25,19 +25,37 @@ internal sealed record Observation(
     public ListedMember? Listed(LabHost host) => MemberList.FirstOrDefault(member => member.Host == host);
 
     /// <summary>The first reason why the cluster is not healthy; null if it is healthy.</summary>
-    public string? Problem(TopologyFile topology) =>
-        !HasQuorum ? "no member answers a linearizable read"
-        : IsEmptied ? "the cluster has started empty"
-        : !MemberList.Select(m => new Member(m.Name, m.Host)).ToHashSet().SetEquals(topology.Members)
-            ? "etcd's member list differs from the topology"
-        : MemberList.Select(member => member.IsLearner ? $"{member.Name} is a learner"
-            : this[member.Host].Data is null ? $"{member.Name} does not answer a linearizable read"
-            : this[member.Host].HasExpiredCertificate ? $"{member.Name} has an expired certificate"
-            : this[member.Host].IsDiskFull ? $"{member.Name} has a full disk"
-            : this[member.Host].Status!.HasAlarm ? $"{member.Name} reports an alarm"
-            : null).FirstOrDefault(problem => problem is not null);
+    public string? Problem(TopologyFile topology)
+    {
+        if (!HasQuorum)
+        {
+            return "no member answers a linearizable read";
+        }
+
+        if (IsEmptied)
+        {
+            return "the cluster has started empty";
+        }
+
+        if (!MemberList.Select(m => new Member(m.Name, m.Host)).ToHashSet().SetEquals(topology.Members))
+        {
+            return "etcd's member list differs from the topology";
+        }
+
+        return MemberList.Select(ProblemOf).FirstOrDefault(problem => problem is not null);
+    }
 
     public override string ToString() => string.Join('\n', [$"members: {string.Join(", ", MemberList)}", .. Hosts.Values.Select(h => $"{h}")]);
+
+    private string? ProblemOf(ListedMember member) => this[member.Host] switch
+    {
+        _ when member.IsLearner => $"{member.Name} is a learner",
+        { Data: null } => $"{member.Name} does not answer a linearizable read",
+        { HasExpiredCertificate: true } => $"{member.Name} has an expired certificate",
+        { IsDiskFull: true } => $"{member.Name} has a full disk",
+        var host when host.Status!.HasAlarm => $"{member.Name} reports an alarm",
+        _ => null,
+    };
 }
 
 internal sealed record ListedMember(ulong Id, string Name, LabHost Host, bool IsLearner)

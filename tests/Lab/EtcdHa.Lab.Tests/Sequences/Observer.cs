@@ -11,8 +11,12 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
 
     public Observation Last { get; private set; } = new(new Dictionary<LabHost, HostFacts>(), [], []);
 
-    public static long RevisionOfSnapshot(string path) => (long)JsonNode.Parse(LocalProgram.Run(
-        Tools + "/etcdutl", ["snapshot", "status", path, "--write-out=json"], null, TimeSpan.FromMinutes(1)).RequireSuccess().Output)!["revision"]!;
+    public static long RevisionOfSnapshot(string path)
+    {
+        string[] arguments = ["snapshot", "status", path, "--write-out=json"];
+        string status = LocalProgram.Run(Tools + "/etcdutl", arguments, null, TimeSpan.FromMinutes(1)).RequireSuccess().Output;
+        return (long)JsonNode.Parse(status)!["revision"]!;
+    }
 
     public Observation Observe()
     {
@@ -25,7 +29,8 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
         HostFacts[] hosts = Task.WhenAll(queries).GetAwaiter().GetResult();
         IReadOnlyList<ListedMember>? members = hosts.Where(host => host.Data is not null)
             .Select(host => ReadMembers(host.Host)).FirstOrDefault(list => list is not null);
-        return Last = new(hosts.ToDictionary(facts => facts.Host), members ?? Last.MemberList, acknowledged);
+        Last = new(hosts.ToDictionary(facts => facts.Host), members ?? Last.MemberList, acknowledged);
+        return Last;
     }
 
     private HostFacts Inspect(LabHost host)
@@ -51,26 +56,48 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
         return facts with { Status = status, Data = status is { HasLeader: true } ? ReadData(host) : null };
     }
 
-    private MemberStatus? ReadStatus(LabHost host) => Etcdctl(host, "endpoint status")?[0]!["Status"] is not { } status ? null : new(
-        (ulong)status["header"]!["cluster_id"]!, (string)status["version"]!, HasLeader: status["leader"] is not null,
-        IsLeader: (ulong?)status["leader"] == (ulong?)status["header"]!["member_id"],
-        HasAlarm: status["errors"]?.ToJsonString().Contains("alarm:", StringComparison.Ordinal) == true);
+    private MemberStatus? ReadStatus(LabHost host)
+    {
+        if (Etcdctl(host, "endpoint status")?[0]!["Status"] is not { } status)
+        {
+            return null;
+        }
 
-    private ServedData? ReadData(LabHost host) => Etcdctl(host, $"get {Clients.Prefix} --prefix --keys-only") is not { } answer ? null : new(
-        (ulong)answer["header"]!["cluster_id"]!, (long)answer["header"]!["revision"]!,
-        (answer["kvs"]?.AsArray() ?? []).ToDictionary(
-            entry => Encoding.ASCII.GetString(Convert.FromBase64String((string)entry!["key"]!)), entry => (long)entry!["mod_revision"]!));
+        JsonNode header = status["header"]!;
+        return new MemberStatus(
+            (ulong)header["cluster_id"]!,
+            (string)status["version"]!,
+            HasLeader: status["leader"] is not null,
+            IsLeader: (ulong?)status["leader"] == (ulong?)header["member_id"],
+            HasAlarm: status["errors"]?.ToJsonString().Contains("alarm:", StringComparison.Ordinal) == true);
+    }
+
+    private ServedData? ReadData(LabHost host)
+    {
+        if (Etcdctl(host, $"get {Clients.Prefix} --prefix --keys-only") is not { } answer)
+        {
+            return null;
+        }
+
+        JsonNode header = answer["header"]!;
+        Dictionary<string, long> keys = (answer["kvs"]?.AsArray() ?? []).ToDictionary(
+            entry => Encoding.ASCII.GetString(Convert.FromBase64String((string)entry!["key"]!)), entry => (long)entry!["mod_revision"]!);
+        return new ServedData((ulong)header["cluster_id"]!, (long)header["revision"]!, keys);
+    }
 
     private ListedMember[]? ReadMembers(LabHost host) => Etcdctl(host, "member list")?["members"]!.AsArray().Select(entry => new ListedMember(
         (ulong)entry!["ID"]!, (string?)entry["name"] ?? "", TopologyFile.HostAt(new Uri((string)entry["peerURLs"]![0]!).Host),
         (bool?)entry["isLearner"] == true)).ToArray();
 
     // The server certificate is not verified, so that the observer also sees the data of a member whose certificate has expired.
-    private JsonNode? Etcdctl(LabHost host, string command) => LocalProgram.Run(
-        Tools + "/etcdctl",
+    private JsonNode? Etcdctl(LabHost host, string command)
+    {
+        string[] arguments =
         [
             $"--endpoints=https://{host.Address}:2379", $"--cert={folder}/{host}.crt", $"--key={folder}/{host}.key",
             "--insecure-skip-tls-verify", "--dial-timeout=1s", "--command-timeout=1500ms", "--write-out=json", .. command.Split(' '),
-        ],
-        null, TimeSpan.FromMinutes(1)) is { ExitCode: 0 } result ? JsonNode.Parse(result.Output) : null;
+        ];
+        ProgramResult result = LocalProgram.Run(Tools + "/etcdctl", arguments, null, TimeSpan.FromMinutes(1));
+        return result.ExitCode == 0 ? JsonNode.Parse(result.Output) : null;
+    }
 }

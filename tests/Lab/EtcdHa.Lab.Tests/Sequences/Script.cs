@@ -12,12 +12,16 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
     public static Script Parse(string text)
     {
         string[] lines = text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return lines[0].Split(' ') is ["cluster", string size, string version, ("ca-key" or "no-ca-key") and string key, .. ([] or ["guide"]) and var rest]
-            ? new(int.Parse(size, CultureInfo.InvariantCulture), version, key == "ca-key", [.. lines.Skip(1).Select(Step.Parse)])
-            {
-                FollowsGuide = rest.Length > 0,
-            }
-            : throw new FormatException($"A script starts with a line such as 'cluster 3 3.5.30 ca-key', not with '{lines[0]}'.");
+        string[] words = lines[0].Split(' ');
+        if (words is not ["cluster", string size, string version, "ca-key" or "no-ca-key", .. [] or ["guide"]])
+        {
+            throw new FormatException($"A script starts with a line such as 'cluster 3 3.5.30 ca-key', not with '{lines[0]}'.");
+        }
+
+        return new(int.Parse(size, CultureInfo.InvariantCulture), version, words[3] == "ca-key", [.. lines.Skip(1).Select(Step.Parse)])
+        {
+            FollowsGuide = words[^1] == "guide",
+        };
     }
 
     /// <summary>Simpler scripts, the shortest first. The last step stays, because it is the step that failed.</summary>

@@ -45,7 +45,11 @@ public sealed partial class ScriptTests
         Assert.ThrowsAny<Exception>(() => SequenceCheck.ForSeed(1, Arb.From(Gen.Constant(script), s => s.Shrink()), candidate =>
         {
             bool fails = candidate.Steps.Any(step => step.Name == "stop");
-            simplest = fails ? candidate : simplest;
+            if (fails)
+            {
+                simplest = candidate;
+            }
+
             return !fails;
         }));
 
@@ -55,7 +59,11 @@ public sealed partial class ScriptTests
     private static Script Generate(ulong seed, int steps)
     {
         Script? generated = null;
-        SequenceCheck.ForSeed(seed, Arb.From(ScriptGenerator.Scripts(steps)), script => (generated = script) is not null);
+        SequenceCheck.ForSeed(seed, Arb.From(ScriptGenerator.Scripts(steps)), script =>
+        {
+            generated = script;
+            return true;
+        });
         return generated!;
     }
 

@@ -38,16 +38,28 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays, bool i
 
     private void Run(string name, ulong seed, Gen<Script> scripts)
     {
-        (Failure? first, Failure? simplest, int replays) = (null, null, 0);
+        Failure? first = null;
+        Failure? simplest = null;
+        int replays = 0;
         _scripts++;
         try
         {
             ForSeed(seed, Arb.From(scripts, _ => simplest?.Script.Shrink().TakeWhile(_ => replays < maxReplays) ?? []), script =>
             {
-                Failure? failure = Execute(first is null ? name : $"{name} replay {++replays}", script, isReplay: first is not null);
+                bool isReplay = first is not null;
+                if (isReplay)
+                {
+                    replays++;
+                }
+
+                Failure? failure = Execute(isReplay ? $"{name} replay {replays}" : name, script, isReplay);
                 first ??= failure;
                 bool isSameFailure = failure is not null && failure.Rule == first!.Rule;
-                simplest = isSameFailure ? failure : simplest;
+                if (isSameFailure)
+                {
+                    simplest = failure;
+                }
+
                 return !isSameFailure;
             });
         }
@@ -73,10 +85,26 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays, bool i
             foreach (Step step in script.Steps)
             {
                 var clock = new LabClock();
-                _steps += isReplay ? 0 : 1;
-                string outcome = run.Run(step, ++number);
-                _skipped += !isReplay && outcome.StartsWith("skipped", StringComparison.Ordinal) ? 1 : 0;
-                run.Details.Where(_ => isVerbose).ToList().ForEach(line => Log("    " + line.ReplaceLineEndings("\n    ")));
+                if (!isReplay)
+                {
+                    _steps++;
+                }
+
+                number++;
+                string outcome = run.Run(step, number);
+                if (!isReplay && outcome.StartsWith("skipped", StringComparison.Ordinal))
+                {
+                    _skipped++;
+                }
+
+                if (isVerbose)
+                {
+                    foreach (string line in run.Details)
+                    {
+                        Log("    " + line.ReplaceLineEndings("\n    "));
+                    }
+                }
+
                 Log($"{name} {number,3}  {step,-40} {clock.Seconds,5:f1} s  {outcome}");
             }
 
@@ -85,7 +113,9 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays, bool i
         catch (Exception error) when (error is not OperationCanceledException)
         {
             // A hanging command and a failure of the test itself are reported like a violation.
-            (string rule, string message) = error is ViolationException violation ? (violation.Rule, error.Message) : ("", error.ToString());
+            var violation = error as ViolationException;
+            string rule = violation?.Rule ?? "";
+            string message = violation?.Message ?? error.ToString();
             return new(script with { Steps = [.. script.Steps.Take(number)] }, rule, message, string.Join('\n', run.Details.TakeLast(60)));
         }
     }

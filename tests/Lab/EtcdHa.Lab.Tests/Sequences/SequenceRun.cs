@@ -64,7 +64,8 @@ internal sealed partial class SequenceRun : IDisposable
         if (step.Name is not (Step.Again or Step.Follow))
         {
             _recommended = null;
-            (_previousCommand, _isDone) = (null, null);
+            _previousCommand = null;
+            _isDone = null;
         }
 
         string outcome = step.Name switch
@@ -134,8 +135,9 @@ internal sealed partial class SequenceRun : IDisposable
         if (step.Name.StartsWith("reuse", StringComparison.Ordinal))
         {
             // There is only one second cluster, and it must leave a host for the replacement.
-            hosts = hosts.Where(host => _faults.SecondCluster is null && FreeHosts().Length > 0 && !_faults.IsAffected(host)
-                && !(host == Commands.ControlPlane && topology.HasControlPlane)).Take(1);
+            bool mayReuse = _faults.SecondCluster is null && FreeHosts().Length > 0;
+            LabHost? controlPlane = topology.HasControlPlane ? Commands.ControlPlane : null;
+            hosts = hosts.Where(host => mayReuse && !_faults.IsAffected(host) && host != controlPlane).Take(1);
         }
 
         LabHost[] targets = [.. hosts];
@@ -161,9 +163,11 @@ internal sealed partial class SequenceRun : IDisposable
 
     private string Follow(Step step)
     {
-        (string? command, Func<Observation, bool>? isDone) = (_previousCommand, _isDone);
+        string? command = _previousCommand;
+        Func<Observation, bool>? isDone = _isDone;
         CommandResult result = Execute(step, () => _recommended);
-        (_previousCommand, _isDone) = (command, isDone);
+        _previousCommand = command;
+        _isDone = isDone;
         return $"{result} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}";
     }
 
@@ -203,13 +207,15 @@ internal sealed partial class SequenceRun : IDisposable
     {
         EndFaults();
         List<string> followed = [];
-        for (bool hasWaited = false; ;)
+        bool hasWaited = false;
+        while (true)
         {
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
             _transcript.AddRange(actions.Select(action => action.ToString()));
-            AdvisedAction? next = actions.FirstOrDefault(action => (action.Command.Length > 0 || action.AsksForNewHosts)
-                && (action.IsProblem || !IsHealthy(Now))
-                && action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
+            AdvisedAction? next = actions
+                .Where(action => action.Command.Length > 0 || action.AsksForNewHosts)
+                .Where(action => action.IsProblem || !IsHealthy(Now))
+                .FirstOrDefault(action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
             if (next is null)
             {
                 if (IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy))
@@ -257,35 +263,48 @@ internal sealed partial class SequenceRun : IDisposable
 
     private string RunCommand(Command command, Step step, int number)
     {
-        Call call = null!;
         LabHost[] free = FreeHosts();
-        CommandResult result = Execute(step, () => command.Text(
-            call = new(step, number, _workstation.Topology, Now, free, _workstation.Backups, _backups.Latest)
+        Func<Observation, bool>? isDone = null;
+        CommandResult result = Execute(step, () =>
+        {
+            var call = new Call(step, number, _workstation.Topology, Now, free, _workstation.Backups, _backups.Latest)
             {
                 Drill = _drill,
                 BestBackup = () => _backups.BestInFolder,
                 Current = () => _workstation.Topology,
-            }));
-        _isDone = now => command.IsDone(call, now);
+            };
+            isDone = now => command.IsDone(call, now);
+            return command.Text(call);
+        });
+        _isDone = isDone;
         return RequireDone(result);
     }
 
     // The first half of rule e.
     private string RequireDone(CommandResult result)
     {
-        ViolationException.ThrowIf(
-            result.IsSuccess && _isDone is not null && !_isDone(Now) && !ObserveUntil(PatienceSeconds, _isDone),
-            "e", $"the command reported success, but the observer does not see its effect: {_previousCommand}");
+        if (result.IsSuccess && _isDone is not null)
+        {
+            bool isDone = _isDone(Now) || ObserveUntil(PatienceSeconds, _isDone);
+            ViolationException.ThrowIf(
+                !isDone, "e", $"the command reported success, but the observer does not see its effect: {_previousCommand}");
+        }
+
         return result.ToString();
     }
 
     // The command's text is created after the switch to the stale files, because the text depends on them.
     private CommandResult Execute(Step step, Func<string?> createText)
     {
-        (Observation before, LabHost[] free, string? text) = (Now, FreeHosts(), null);
+        Observation before = Now;
+        LabHost[] free = FreeHosts();
+        string? text = null;
         _clients.Outages.Clear();
         CommandResult result = _workstation.WithStaleFiles(step.Stale, () =>
-            (text = WithNewHost(createText(), free)) is null ? CommandResult.Skipped : Invoke(text, step, before));
+        {
+            text = WithNewHost(createText(), free);
+            return text is null ? CommandResult.Skipped : Invoke(text, step, before);
+        });
         if (text is null)
         {
             return result;
@@ -327,7 +346,8 @@ internal sealed partial class SequenceRun : IDisposable
         LabHost[] unreachable = [.. _workstation.Topology.Members.Select(member => member.Host).Where(host => !_faults.IsReachable(host))];
         long best = _workstation.Topology.Members.Select(member => member.Host).Intersect(_faults.UsableHosts)
             .Select(host => Math.Max(_data.RevisionHeldBy(host), _backups.BestOn(host))).Append(_backups.BestInFolder).Max();
-        _transcript.Add("PS> " + (_previousCommand = text));
+        _previousCommand = text;
+        _transcript.Add("PS> " + text);
         CommandResult result = _workstation.Run(text, step.Kill, hasShortTimeouts: step.Name != Step.Recover);
         _transcript.AddRange(result.Lines);
         _recommended = result.RecommendedCommand;
@@ -335,29 +355,45 @@ internal sealed partial class SequenceRun : IDisposable
         Match copy = CopyHost().Match(text);
         if (source.Success && !copy.Success && !result.IsRefused)
         {
-            // The advice must choose the best source of all, and a folder stands for its best backup.
+            // The advice must choose the best source of all.
             string snapshot = source.Groups["snapshot"].Value;
-            long chosen = survivor is not null ? _data.RevisionHeldBy(survivor.Host)
-                : Directory.Exists(snapshot) ? _backups.BestInFolder
-                : _backups.IsOwn(snapshot) ? Observer.RevisionOfSnapshot(snapshot) : 0;
+            long chosen = survivor is null ? RevisionOfBackup(snapshot) : _data.RevisionHeldBy(survivor.Host);
             bool isAdvised = step.Name is Step.Advice or Step.Recover;
 
             // A drill's backup has the same keys as the original's, so the data alone would not show this mistake.
             ViolationException.ThrowIf(
                 isAdvised && File.Exists(snapshot) && !_backups.IsOwn(snapshot), "g", $"the advice restored {snapshot}, which is not the cluster's");
             _data.RestoreStarted(isAdvised ? Math.Max(chosen, best) : chosen, before);
-            _faults.DestroyOnReturn(text.Contains("-SingleMember", StringComparison.Ordinal) && unreachable.Length > members / 2 ? unreachable : []);
+            if (text.Contains("-SingleMember", StringComparison.Ordinal) && unreachable.Length > members / 2)
+            {
+                _faults.DestroyOnReturn(unreachable);
+            }
         }
 
         // The locks of a killed command expire after 40 seconds. The test removes them instead of waiting.
-        Parallel.ForEach(result.IsKilled ? _faults.UsableHosts : [], host => host.Root(
-            "[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock", timeoutSec: 180));
+        if (result.IsKilled)
+        {
+            Parallel.ForEach(_faults.UsableHosts, host => host.Root(
+                "[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock", timeoutSec: 180));
+        }
+
         if (copy.Success)
         {
             EndDrill(TopologyFile.HostAt(copy.Groups["address"].Value), copy.Groups["folder"].Value, result);
         }
 
         return result;
+    }
+
+    // A folder stands for its best backup. A snapshot of another cluster counts as 0.
+    private long RevisionOfBackup(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            return _backups.BestInFolder;
+        }
+
+        return _backups.IsOwn(path) ? Observer.RevisionOfSnapshot(path) : 0;
     }
 
     // The copy must have the data of the backup. Its own backup stays in the shared folder, and its files stay too. Its host is then

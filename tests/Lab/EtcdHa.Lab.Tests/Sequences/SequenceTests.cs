@@ -63,8 +63,9 @@ public sealed class SequenceTests(OwnClusters clusters)
         string? given = Variable("SCRIPT");
         Assert.SkipWhen(given is null, "needs a script, or the path of a file with scripts, in ETCDHA_SEQUENCE_SCRIPT");
         SequenceCheck check = NewCheck();
-        foreach ((int index, string script) in (File.Exists(given) ? File.ReadAllText(given) : given!)
-            .Split("\n\n", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Index())
+        string text = File.Exists(given) ? File.ReadAllText(given) : given!;
+        string[] scripts = text.Split("\n\n", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        foreach ((int index, string script) in scripts.Index())
         {
             check.Run($"script {index + 1}", Script.Parse(script));
         }

@@ -160,9 +160,12 @@ internal sealed partial class Workstation : IDisposable
         }
 
         process.WaitForExit();
-        return isKilled || process.ExitCode == 0
-            ? new(lines, isKilled)
-            : throw new InvalidOperationException($"pwsh hung or crashed: {string.Join('\n', lines.TakeLast(20))}\n{errors.Result}");
+        if (!isKilled && process.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"pwsh hung or crashed: {string.Join('\n', lines.TakeLast(20))}\n{errors.Result}");
+        }
+
+        return new(lines, isKilled);
 
         static int Number(Match match, string group) => int.Parse(match.Groups[group].ValueSpan, provider: null);
     }

@@ -11,7 +11,10 @@ public sealed class DiagnosisTests(OwnClusters clusters)
     {
         const string EtcdsError = "(auth|etcdserver): (user (name )?not found|permission denied)";
         using var folder = OperatorFolder.Build(clusters.Reset());
-        Array.ForEach(["user add root:secret", "user grant-role root root", "auth enable"], command => Ask(folder, command));
+        foreach (string command in (string[])["user add root:secret", "user grant-role root root", "auth enable"])
+        {
+            Ask(folder, command);
+        }
 
         EtcdFinding finding = Assert.Single(Status(folder).Findings, f => f.IsProblem);
         Assert.Equal(EtcdFindingId.PermissionDenied, finding.Id);

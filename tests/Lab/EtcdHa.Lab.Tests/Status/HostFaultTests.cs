@@ -51,11 +51,19 @@ public sealed class HostFaultTests(OwnClusters clusters)
     {
         using var folder = OperatorFolder.Build(clusters.Reset());
         LabHost[] frozen = [.. LabEnvironment.Hosts().Skip(1).Take(2)];
-        Array.ForEach(frozen, host => host.Root("pkill -STOP -x etcd"));
+        foreach (LabHost host in frozen)
+        {
+            host.Root("pkill -STOP -x etcd");
+        }
 
         EtcdAction[] steps = [.. StatusWith(folder, QuorumLost).NextSteps.TakeWhile(step => step.Command.Length == 0)];
 
-        Array.ForEach(frozen, host => host.Root(steps.Single(step => step.Members.SequenceEqual([host.Name])).Description.Split('\'')[1]));
+        foreach (LabHost host in frozen)
+        {
+            EtcdAction advised = steps.Single(step => step.Members.SequenceEqual([host.Name]));
+            host.Root(advised.Description.Split('\'')[1]);
+        }
+
         RequireOk(folder);
     }
 

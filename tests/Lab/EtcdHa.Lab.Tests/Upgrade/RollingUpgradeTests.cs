@@ -42,7 +42,8 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     [LabFact]
     public async Task Fault63_A_held_change_to_an_older_patch_release_can_be_undone_and_no_write_fails()
     {
-        (string from, string to) = ("3.5.30", "3.5.16");
+        string from = "3.5.30";
+        string to = "3.5.16";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, $"-KubernetesVersion v1.31.14 -ImageTag {from}-0", out string staging);
         await using (ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging))

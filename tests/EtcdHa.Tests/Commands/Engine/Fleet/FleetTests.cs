@@ -11,7 +11,7 @@ namespace EtcdHa.Tests.Commands;
 internal sealed class InvokeFleetCommand : ClusterCommand
 {
     [Parameter]
-    public Func<string, IPipeline, CancellationToken, Task> Work { get; set; } = null!;
+    public Func<string, IPipeline, CancellationToken, Task> Work { get; set; } = (_, _, _) => throw new InvalidOperationException("No -Work.");
 
     [Parameter]
     public SwitchParameter Change { get; set; }
@@ -48,7 +48,11 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     {
         ScriptResult result = Invoke(Command, async (name, pipeline, _) =>
         {
-            await (name == "c4" ? Task.CompletedTask : Passed($"c{name[1] - '0' + 1}"));
+            if (name != "c4")
+            {
+                await Passed($"c{name[1] - '0' + 1}");
+            }
+
             pipeline.WriteObject(name);
             Open(name);
         });
@@ -63,7 +67,13 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
         {
             pipeline.WriteWarning(name);
             pipeline.WriteInformation(new(new HostInformationMessage { Message = name }, "test"));
-            throw name == "c2" ? new InvalidOperationException("bug") : name == "c3" ? new OperationCanceledException() : Failure();
+            Exception error = name switch
+            {
+                "c2" => new InvalidOperationException("bug"),
+                "c3" => new OperationCanceledException(),
+                _ => Failure(),
+            };
+            throw error;
         });
 
         string[] named = ["[c1] c1", "[c2] c2", "[c3] c3", "[c4] c4"];
@@ -90,7 +100,11 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     {
         Invoke(Command + "-Change " + option, async (name, pipeline, _) =>
         {
-            await (name == "c4" ? Task.CompletedTask : Passed($"c{name[1] - '0' + 1}"));
+            if (name != "c4")
+            {
+                await Passed($"c{name[1] - '0' + 1}");
+            }
+
             Task asked = pipeline.ShouldProcessAsync("plan", "plan?", "plan");
             Open(name);
             await asked;
@@ -273,8 +287,9 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     private ScriptResult Invoke(string script, Func<string, IPipeline, CancellationToken, Task> work)
     {
         SetWork(work);
-        ScriptResult result = null!;
+        ScriptResult? result = null;
         HangGuard.Run(() => result = Session.Invoke(script));
+        Assert.NotNull(result);
         return result;
     }
 }
