@@ -5,10 +5,31 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
-public sealed partial class InterruptionTests
+/// <summary>Runs a command until it finishes without an interruption. Each run starts from a new copy of the operator's folder.</summary>
+internal sealed partial class Interrupter(IReadOnlyList<LabHost> hosts) : IDisposable
 {
-    // The finished error is the one with which the command refuses to run once its work is done.
-    private void Interrupt(string command, Action beforeRun, string? finishedError = null)
+    private OperatorFolder? _folder;
+
+    /// <summary>The operator's folder. Each interruption replaces it with a copy.</summary>
+    public OperatorFolder Folder
+    {
+        get => _folder ?? throw new InvalidOperationException("The test has not set the operator's folder.");
+        set => _folder = value;
+    }
+
+    /// <summary>When each phase is interrupted, as numbers of verbose lines after its start.</summary>
+    public int[] Moments { get; set; } = [0, 1, 5];
+
+    /// <summary>If set, the command is killed only once, at the first line that matches.</summary>
+    public Func<VerboseLine, bool>? KillAt { get; set; }
+
+    /// <summary>What is piped to the command.</summary>
+    public string Input { get; set; } = "T | ";
+
+    public void Dispose() => _folder?.Dispose();
+
+    /// <summary>The finished error is the one with which the command refuses to run once its work is done.</summary>
+    public void Interrupt(string command, Action beforeRun, string? finishedError = null)
     {
         HashSet<(string Phase, int Moment)> visited = [];
         while (true)
@@ -22,24 +43,24 @@ public sealed partial class InterruptionTests
                 return;
             }
 
-            using OperatorFolder lost = _folder;
-            _folder = lost.Copy("+");
+            using OperatorFolder lost = Folder;
+            Folder = lost.Copy("+");
             Directory.Delete(lost.Path, recursive: true);
-            _folder.Succeed("if (Test-Path ./etcd.yaml) { T | Unlock-EtcdHost | Out-Null }");
+            Folder.Succeed("if (Test-Path ./etcd.yaml) { T | Unlock-EtcdHost | Out-Null }");
 
             // A host that is being added or removed is not in the topology.
-            Parallel.ForEach(_hosts, host => host.Root("[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock"));
+            Parallel.ForEach(hosts, host => host.Root("[ ! -e /run/etcdha/lock ] || flock /run/etcdha/step rm -f /run/etcdha/lock"));
         }
 
         string? SignalAt(VerboseLine line)
         {
-            bool isDue = _killAt is null ? _moments.Contains(line.Moment) : visited.Count == 0 && _killAt(line);
+            bool isDue = KillAt is null ? Moments.Contains(line.Moment) : visited.Count == 0 && KillAt(line);
             if (!isDue || !visited.Add((line.Phase, line.Moment)))
             {
                 return null;
             }
 
-            return _killAt is not null || visited.Count % 2 == 0 ? "KILL" : "INT";
+            return KillAt is not null || visited.Count % 2 == 0 ? "KILL" : "INT";
         }
     }
 
@@ -49,8 +70,8 @@ public sealed partial class InterruptionTests
 
     private (bool WasInterrupted, string Error) Run(string command, Func<VerboseLine, string?> signalAt)
     {
-        using Process process = _folder.Start($$"""
-            try { {{_input}}{{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
+        using Process process = Folder.Start($$"""
+            try { {{Input}}{{command}} -Verbose 3>$null 4>&1 6>$null | ForEach-Object { [Console]::WriteLine("$_") } }
             catch { [Console]::Error.WriteLine("$($_.FullyQualifiedErrorId) $_") }
             """);
         Task<string> errors = process.StandardError.ReadToEndAsync();
@@ -86,5 +107,5 @@ public sealed partial class InterruptionTests
     /// <param name="Phase">The ID of the running phase.</param>
     /// <param name="Moment">The number of verbose lines since the start of the phase.</param>
     /// <param name="Text">The line.</param>
-    private sealed record VerboseLine(string Phase, int Moment, string Text);
+    public sealed record VerboseLine(string Phase, int Moment, string Text);
 }

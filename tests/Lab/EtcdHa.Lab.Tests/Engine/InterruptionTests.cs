@@ -7,20 +7,13 @@ namespace EtcdHa.Lab.Tests;
 /// SIGKILL and Ctrl+C take turns. After each interruption, the same command runs from a copy of the operator's folder. The phases are
 /// read from the runner's output, so a new phase is tested without a change here.</summary>
 [Collection<OwnCluster>]
-public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposable
+public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 {
-    private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts(5) : [];
+    private readonly IReadOnlyList<LabHost> _hosts = AllHosts();
+    private readonly Interrupter _interrupter = new(AllHosts());
     private readonly List<string> _keys = [];
-    private OperatorFolder _folder = null!;
 
-    // The number of verbose lines after the start of a phase.
-    private int[] _moments = [0, 1, 5];
-
-    // If set, the command is killed only once, at the first line that matches.
-    private Func<VerboseLine, bool>? _killAt;
-
-    // What is piped to the command.
-    private string _input = "T | ";
+    private OperatorFolder Folder => _interrupter.Folder;
 
     // The host whose etcdctl the test uses. It is the first host, until a migration stops that host's member.
     private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
@@ -28,8 +21,8 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     [LabFact]
     public void Faults22_23_An_interrupted_install_resumes_and_leaves_no_file_half_written()
     {
-        _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
-        _moments = [0, 1, 2, 3, 5, 8, 13, 21, 34];
+        _interrupter.Folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
+        _interrupter.Moments = [0, 1, 2, 3, 5, 8, 13, 21, 34];
 
         Interrupt("Install-EtcdCluster", RequireCompleteCertificates);
 
@@ -37,14 +30,14 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         RequireEndState();
         Assert.All(_hosts.Take(3), host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
         Assert.All(_hosts.Take(3), host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
-        Assert.DoesNotContain("PRIVATE KEY", File.ReadAllText(Path.Combine(_folder.Staging, "journal.jsonl")), StringComparison.Ordinal);
+        Assert.DoesNotContain("PRIVATE KEY", File.ReadAllText(Path.Combine(Folder.Staging, "journal.jsonl")), StringComparison.Ordinal);
     }
 
     [LabFact]
     public async Task An_interrupted_change_of_a_flag_resumes()
     {
         Build();
-        File.AppendAllText(_folder.TopologyFile, "extraArgs:\n  max-snapshots: \"4\"\n");
+        File.AppendAllText(Folder.TopologyFile, "extraArgs:\n  max-snapshots: \"4\"\n");
 
         await InterruptAsync("Install-EtcdCluster -SkipHostCheck", [0, 1, 2], minHealthy: 2);
 
@@ -92,7 +85,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
         await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
 
-        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], _folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
     }
 
     [LabFact]
@@ -132,9 +125,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         const string Address = "10.0.0.57";
         Build();
-        string known = Path.GetDirectoryName(_folder.Path) + "/known_hosts";
+        string known = Path.GetDirectoryName(Folder.Path) + "/known_hosts";
         File.WriteAllText(known, File.ReadAllText(LabEnvironment.KnownHosts).Replace(_hosts[2].Address + ",", $"{_hosts[2].Address},{Address},", StringComparison.Ordinal));
-        File.WriteAllText(_folder.TopologyFile, File.ReadAllText(_folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        File.WriteAllText(Folder.TopologyFile, File.ReadAllText(Folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
         using IDisposable second = _hosts[2].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
 
         await InterruptAsync($"Set-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);
@@ -146,26 +139,26 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     public void An_interrupted_update_of_an_API_server_resumes()
     {
         Build();
-        _folder.Succeed($"T | Copy-EtcdClientFiles -Member infra2 -SshTarget ubuntu@{_hosts[2].Address}");
+        Folder.Succeed($"T | Copy-EtcdClientFiles -Member infra2 -SshTarget ubuntu@{_hosts[2].Address}");
         using IDisposable running = ApiServer.Run(_hosts[2], $"https://{_hosts[0].Address}:2379");
 
         Interrupt("Update-EtcdExternalConfig", () => { });
 
-        Assert.All(_folder.Succeed("T | Test-EtcdExternalConfig").As<EtcdExternalEndpoint>(), row => Assert.Equal(EtcdExternalState.Ok, row.State));
+        Assert.All(Folder.Succeed("T | Test-EtcdExternalConfig").As<EtcdExternalEndpoint>(), row => Assert.Equal(EtcdExternalState.Ok, row.State));
     }
 
     [LabFact]
     public void Interrupted_single_steps_of_the_guide_resume()
     {
-        _folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
-        _folder.Succeed("T | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet");
+        _interrupter.Folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
+        Folder.Succeed("T | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet");
 
         Interrupt("Install-EtcdKubeletService", () => { });
         Interrupt("Copy-EtcdMemberFiles", RequireCompleteCertificates);
         Interrupt("Install-EtcdStaticPod", () => { });
 
         Write();
-        _folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+        Folder.Succeed("T | Test-EtcdClusterHealth -Wait");
         RequireEndState();
     }
 
@@ -215,9 +208,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         Build();
         Write();
-        _folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Folder.Succeed("T | Backup-EtcdCluster ./backups");
         Witness.Ctl("ctl put acknowledged-after-the-backup yes");
-        _moments = [0, 2];
+        _interrupter.Moments = [0, 2];
 
         Interrupt("Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Rollback", () => { });
 
@@ -230,7 +223,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Build();
         Write();
         LoseData(_hosts[1], _hosts[2]);
-        _moments = [0, 2];
+        _interrupter.Moments = [0, 2];
 
         Interrupt("Restore-EtcdCluster -FromMember infra0 -SingleMember -ClusterName \"$(T)\"", () => { }, "ClusterHasQuorum");
 
@@ -243,10 +236,10 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         Build();
         Write();
-        _folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
+        Folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
         MemberData.LoseHost([.. _hosts.Take(3)]);
-        _moments = [0, 2];
-        _input = "";
+        _interrupter.Moments = [0, 2];
+        _interrupter.Input = "";
 
         Interrupt(
             $"Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
@@ -260,9 +253,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     public void An_interrupted_migration_and_its_undo_resume()
     {
         using var cluster = new StackedCluster(clusters.Reset());
-        _folder = cluster.Folder.Copy("-copy");
+        _interrupter.Folder = cluster.Folder.Copy("-copy");
         const string OneMember = "Move-EtcdCluster -NewMember infra2=10.0.0.8";
-        _folder.Succeed($"T | {OneMember} -KeepOldMembers");
+        Folder.Succeed($"T | {OneMember} -KeepOldMembers");
 
         Interrupt($"{OneMember} -Undo", Write);
         cluster.RequireApiServersUse(StackedCluster.Local);
@@ -294,7 +287,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Build();
         Write();
         LoseData(_hosts[1], _hosts[2]);
-        _killAt = line => line.Phase == "update-topology";
+        _interrupter.KillAt = line => line.Phase == "update-topology";
 
         Interrupt("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'", () => { });
 
@@ -305,7 +298,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     [Integration]
     public async Task A_CA_rotation_that_is_killed_at_its_point_of_no_return_resumes()
     {
-        _killAt = line => line.Phase == "delete-outgoing-key";
+        _interrupter.KillAt = line => line.Phase == "delete-outgoing-key";
 
         await Fault37_An_interrupted_CA_rotation_resumes();
     }
@@ -315,14 +308,14 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     [Integration]
     public async Task An_upgrade_that_is_killed_at_its_point_of_no_return_resumes()
     {
-        _folder = OperatorFolder.Build(
+        _interrupter.Folder = OperatorFolder.Build(
             Path.Combine(clusters.Reset(), "operator"), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
         int restarts = 0;
-        _killAt = line => line.Text.EndsWith("waiting for etcd to become healthy", StringComparison.Ordinal) && ++restarts == 3;
+        _interrupter.KillAt = line => line.Text.EndsWith("waiting for etcd to become healthy", StringComparison.Ordinal) && ++restarts == 3;
 
         await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
 
-        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], _folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
     }
 
     // The member has been removed when the next phase starts.
@@ -333,20 +326,22 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Build();
         Write();
         LoseData(_hosts[2]);
-        _killAt = line => line.Phase == "clear-host";
+        _interrupter.KillAt = line => line.Phase == "clear-host";
 
         await InterruptAsync("Repair-EtcdMember -Member infra2", [0, 1], minHealthy: 2);
 
         Assert.Equal(3, Voters());
     }
 
-    public void Dispose() => _folder?.Dispose();
+    public void Dispose() => _interrupter.Dispose();
+
+    private static IReadOnlyList<LabHost> AllHosts() => LabEnvironment.IsUp ? LabEnvironment.Hosts(5) : [];
 
     private static void LoseData(params LabHost[] hosts) => Parallel.ForEach(hosts, host => host.Root(
         "rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member"));
 
     private void Build(string imageTag = "$lab.ImageTag")
-        => _folder = OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
+        => _interrupter.Folder = OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
 
     // A certificate or key is either absent, or has the bytes of the staging folder's.
     private void RequireCompleteCertificates()
@@ -354,12 +349,12 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         const string Hashes = "cd /etc/kubernetes 2>/dev/null && find pki -name '.*' -prune -o -type f -exec sha256sum {} + 2>/dev/null || true";
         foreach (string line in _hosts[0].Root(Hashes).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            string staged = Path.Combine(_folder.Staging, line.EndsWith("/ca.key", StringComparison.Ordinal) ? "" : "infra0", line[66..]);
+            string staged = Path.Combine(Folder.Staging, line.EndsWith("/ca.key", StringComparison.Ordinal) ? "" : "infra0", line[66..]);
             Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(staged))), line[..64]);
         }
     }
 
-    private int Voters() => _folder.Succeed("(T | Get-EtcdCluster -ThroughSsh -Timeout 30).Quorum").As<EtcdQuorum>().Single().Voters;
+    private int Voters() => Folder.Succeed("(T | Get-EtcdCluster -ThroughSsh -Timeout 30).Quorum").As<EtcdQuorum>().Single().Voters;
 
     private void Write()
     {
@@ -367,10 +362,13 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Witness.Ctl($"for try in $(seq 60); do ctl put {_keys[^1]} yes && exit 0; sleep 0.5; done; exit 1");
     }
 
+    private void Interrupt(string command, Action beforeRun, string? finishedError = null)
+        => _interrupter.Interrupt(command, beforeRun, finishedError);
+
     // The watched members must accept writes throughout.
     private async Task InterruptAsync(string command, int[] watched, int minHealthy, string? finishedError = null)
     {
-        await using (ClusterWatch observer = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(_folder.Path)!))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(Folder.Path)!))
         {
             Interrupt(command, Write, finishedError);
             Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
@@ -382,9 +380,9 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     private void RequireEndState()
     {
         Assert.All(
-            _folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(),
+            Folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(),
             member => Assert.Equal((EtcdMemberState.Healthy, EtcdDataState.Consistent), (member.State, member.Consistency)));
         Assert.Equal(_keys, Witness.Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        _folder.RequireNoDrift();
+        Folder.RequireNoDrift();
     }
 }

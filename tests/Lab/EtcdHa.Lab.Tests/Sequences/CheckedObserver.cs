@@ -2,26 +2,37 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-internal sealed partial class SequenceRun
+/// <summary>Checks every observation against the rules that must hold at all times, and remembers which hosts have been used.</summary>
+internal sealed class CheckedObserver(
+    Observer observer, Workstation workstation, InjectedFaults faults, DataRules data, BackupRules backups, CaKeyRule caKey)
 {
-    // Every observation is checked against the rules that must hold at all times.
-    private Observation Observe()
+    /// <summary>How long to wait for a state that a rule requires. A longer time only delays the report of a violation.</summary>
+    public const int TimeoutSeconds = 20;
+
+    private readonly HashSet<LabHost> _usedHosts = [];
+
+    /// <summary>The last observation.</summary>
+    public Observation Now => observer.Last;
+
+    public bool WasUsed(LabHost host) => _usedHosts.Contains(host);
+
+    public Observation Observe()
     {
-        Observation now = _observer.Observe();
+        Observation now = observer.Observe();
         _usedHosts.UnionWith(now.Hosts.Values.Where(host => host.HasData || host.HasKubeletDropIn).Select(host => host.Host));
-        _faults.SecondCluster?.RequireUntouched();
-        _data.Check(now);
-        _backups.Check(now);
-        _caKey.Check(now, _workstation.Topology);
+        faults.SecondCluster?.RequireUntouched();
+        data.Check(now);
+        backups.Check(now);
+        caKey.Check(now, workstation.Topology);
         return now;
     }
 
-    private bool ObserveUntil(int seconds, Func<Observation, bool> holds) => holds(LabClock.Poll(seconds, Observe, holds));
+    public bool ObserveUntil(int seconds, Func<Observation, bool> holds) => holds(LabClock.Poll(seconds, Observe, holds));
 
-    // Hosts that were never used come first.
-    private LabHost[] FreeHosts() =>
+    /// <summary>Hosts that were never used come first.</summary>
+    public LabHost[] FreeHosts() =>
     [
-        .. _faults.UsableHosts.Except(_workstation.Topology.Members.Select(member => member.Host))
-            .Where(host => Now.Listed(host) is null && !_faults.IsAffected(host)).OrderBy(_usedHosts.Contains),
+        .. faults.UsableHosts.Except(workstation.Topology.Members.Select(member => member.Host))
+            .Where(host => Now.Listed(host) is null && !faults.IsAffected(host)).OrderBy(WasUsed),
     ];
 }

@@ -8,24 +8,16 @@ internal sealed partial class SequenceRun : IDisposable
 {
     private const int MaxAdvisedCommands = 5;
 
-    // How long the observer waits for a state that a rule requires. A longer time only delays the report of a violation.
-    private const int PatienceSeconds = 20;
-
     private readonly Workstation _workstation;
     private readonly InjectedFaults _faults;
     private readonly Clients _clients;
-    private readonly Observer _observer;
+    private readonly CheckedObserver _observer;
+    private readonly CommandRunner _runner;
     private readonly DataRules _data;
     private readonly BackupRules _backups;
     private readonly bool _followsGuide;
-    private readonly CaKeyRule _caKey;
     private readonly BootstrapHazard _hazard;
     private readonly Advice _advice;
-    private readonly HashSet<LabHost> _usedHosts = [];
-    private readonly List<string> _transcript = [];
-    private string? _previousCommand;
-    private string? _recommended;
-    private string? _drill;
     private Func<Observation, bool>? _isDone;
 
     public SequenceRun(string root, Script script)
@@ -33,26 +25,27 @@ internal sealed partial class SequenceRun : IDisposable
         _workstation = new(root, script);
         _faults = new(root, _workstation.Folder.Staging, _workstation.Backups);
         _clients = new(_workstation.Folder.Staging);
-        _observer = new(root, _clients, _faults, _workstation.CaKeyLines);
         _data = new(_clients);
         _backups = new(_workstation.Backups, _clients);
         _faults.Reinstalled = _backups.HostWasReinstalled;
+        var observer = new Observer(root, _clients, _faults, _workstation.CaKeyLines);
+        _observer = new(observer, _workstation, _faults, _data, _backups, new CaKeyRule(script.HasCaKeyHost));
+        _runner = new(_workstation, _observer, _faults, _clients, _data, _backups);
         _followsGuide = script.FollowsGuide;
-        _caKey = new(script.HasCaKeyHost);
         _hazard = new(script.Size, _faults);
         _advice = new(_workstation);
     }
 
     /// <summary>The commands of the last step with their output, and the last observation.</summary>
-    public IReadOnlyList<string> Details => [.. _transcript, Now.ToString()];
+    public IReadOnlyList<string> Details => [.. _runner.Transcript, Now.ToString()];
 
-    private Observation Now => _observer.Last;
+    private Observation Now => _observer.Now;
 
     public void Build()
     {
         _workstation.Folder.Succeed(_followsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipHostCheck");
         _workstation.SaveVersion();
-        ObserveUntil(PatienceSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
+        _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
         _workstation.Folder.Succeed($"T | Backup-EtcdCluster '{_workstation.Backups}'");
     }
 
@@ -60,11 +53,11 @@ internal sealed partial class SequenceRun : IDisposable
     /// <exception cref="ViolationException">A rule is broken.</exception>
     public string Run(Step step, int number)
     {
-        _transcript.Clear();
+        _runner.Transcript.Clear();
         if (step.Name is not (Step.Again or Step.Follow))
         {
-            _recommended = null;
-            _previousCommand = null;
+            _runner.RecommendedCommand = null;
+            _runner.PreviousCommand = null;
             _isDone = null;
         }
 
@@ -72,10 +65,10 @@ internal sealed partial class SequenceRun : IDisposable
         {
             Step.EndFaults => EndFaults(),
             Step.Recover => Recover(),
-            Step.Again => RequireDone(Execute(step, () => _previousCommand)),
+            Step.Again => RequireDone(_runner.Execute(step, () => _runner.PreviousCommand)),
             Step.Follow => Follow(step),
             Step.Timer => RunTimers(),
-            Step.Advice => $"{Execute(step, _advice.RecoveryOption)} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}",
+            Step.Advice => $"{_runner.Execute(step, _advice.RecoveryOption)} {FirstCmdlet()}",
             _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
             _ => Inject(step),
         };
@@ -93,6 +86,8 @@ internal sealed partial class SequenceRun : IDisposable
     [GeneratedRegex(@"\w+-Etcd(?!Topology)\w+", RegexOptions.None, 1000)]
     private static partial Regex Cmdlet();
 
+    private string FirstCmdlet() => Cmdlet().Match(_runner.Transcript.FirstOrDefault() ?? "").Value;
+
     private bool IsHealthy(Observation now) => now.Problem(_workstation.Topology) is null;
 
     private string Inject(Step step)
@@ -100,12 +95,12 @@ internal sealed partial class SequenceRun : IDisposable
         Observation before = Now;
         TopologyFile topology = _workstation.Topology;
         IEnumerable<LabHost> hosts = step.Name == "reuse-old-host"
-            ? FreeHosts().Where(_usedHosts.Contains)
+            ? _observer.FreeHosts().Where(_observer.WasUsed)
             : topology.At(step.Members).Select(member => member.Host).Intersect(_faults.UsableHosts);
         if (step.Name.StartsWith("reuse", StringComparison.Ordinal))
         {
             // There is only one second cluster, and it must leave a host for the replacement.
-            bool mayReuse = _faults.SecondCluster is null && FreeHosts().Length > 0;
+            bool mayReuse = _faults.SecondCluster is null && _observer.FreeHosts().Length > 0;
             LabHost? controlPlane = topology.HasControlPlane ? Commands.ControlPlane : null;
             hosts = hosts.Where(host => mayReuse && !_faults.IsAffected(host) && host != controlPlane).Take(1);
         }
@@ -127,18 +122,18 @@ internal sealed partial class SequenceRun : IDisposable
 
         // Wait for an election, so that rule c knows whether the next command starts with a quorum.
         bool keepsQuorum = before.Voters.Except(targets).Count(host => before[host].Data is not null) > before.Voters.Length / 2;
-        ObserveUntil(keepsQuorum || _data.MayBeEmptied ? 5 : 0, now => now.HasQuorum);
+        _observer.ObserveUntil(keepsQuorum || _data.MayBeEmptied ? 5 : 0, now => now.HasQuorum);
         return string.Join(',', targets.AsEnumerable());
     }
 
     private string Follow(Step step)
     {
-        string? command = _previousCommand;
+        string? command = _runner.PreviousCommand;
         Func<Observation, bool>? isDone = _isDone;
-        CommandResult result = Execute(step, () => _recommended);
-        _previousCommand = command;
+        CommandResult result = _runner.Execute(step, () => _runner.RecommendedCommand);
+        _runner.PreviousCommand = command;
         _isDone = isDone;
-        return $"{result} {Cmdlet().Match(_transcript.FirstOrDefault() ?? "")}";
+        return $"{result} {FirstCmdlet()}";
     }
 
     // The leader comes first, as in a real schedule. Without its record in etcd, the followers take backups too.
@@ -150,7 +145,7 @@ internal sealed partial class SequenceRun : IDisposable
             host.Root("systemctl start etcdha-backup || :", timeoutSec: 120);
         }
 
-        Observe();
+        _observer.Observe();
         return hosts.Length == 0 ? "skipped" : "ok";
     }
 
@@ -161,7 +156,7 @@ internal sealed partial class SequenceRun : IDisposable
         // A restart of the kubelet ends its crash back-off, which would otherwise take up to 30 seconds.
         Parallel.ForEach(_faults.UsableHosts, host => host.Root(
             $"[ ! -e {MemberData.Manifest} ] || pgrep -x etcd || systemctl try-restart kubelet"));
-        ObserveUntil(8, IsSettled);
+        _observer.ObserveUntil(8, IsSettled);
         return Now.Problem(_workstation.Topology) ?? "healthy";
 
         // Members without a manifest or data cannot return, and neither can the others if they are too few.
@@ -181,14 +176,14 @@ internal sealed partial class SequenceRun : IDisposable
         while (true)
         {
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
-            _transcript.AddRange(actions.Select(action => action.ToString()));
+            _runner.Transcript.AddRange(actions.Select(action => action.ToString()));
             AdvisedAction? next = actions
                 .Where(action => action.Command.Length > 0 || action.AsksForNewHosts)
                 .Where(action => action.IsProblem || !IsHealthy(Now))
                 .FirstOrDefault(action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
             if (next is null)
             {
-                if (IsHealthy(Now) || ObserveUntil(PatienceSeconds, IsHealthy))
+                if (IsHealthy(Now) || _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, IsHealthy))
                 {
                     return string.Join(", ", followed.Append("healthy"));
                 }
@@ -206,7 +201,7 @@ internal sealed partial class SequenceRun : IDisposable
             }
 
             Observation before = Now;
-            CommandResult result = Execute(new(Step.Recover), () => next.Command);
+            CommandResult result = _runner.Execute(new(Step.Recover), () => next.Command);
 
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
             bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null)
@@ -224,22 +219,22 @@ internal sealed partial class SequenceRun : IDisposable
     // Edits the topology file as an operator would. The only host that never returns is that of the second cluster.
     private string ReplaceLostHost()
     {
-        LabHost free = FreeHosts()[0];
+        LabHost free = _observer.FreeHosts()[0];
         _faults.Reinstall(free);
         _workstation.ChangeAddress(_faults.SecondCluster!.Host, free);
-        Observe();
+        _observer.Observe();
         return $"new host {free}";
     }
 
     private string RunCommand(Command command, Step step, int number)
     {
-        LabHost[] free = FreeHosts();
+        LabHost[] free = _observer.FreeHosts();
         Func<Observation, bool>? isDone = null;
-        CommandResult result = Execute(step, () =>
+        CommandResult result = _runner.Execute(step, () =>
         {
             var call = new Call(step, number, _workstation.Topology, Now, free, _workstation.Backups, _backups.Latest)
             {
-                Drill = _drill,
+                Drill = _runner.Drill,
                 BestBackup = () => _backups.BestInFolder,
                 Current = () => _workstation.Topology,
             };
@@ -255,9 +250,9 @@ internal sealed partial class SequenceRun : IDisposable
     {
         if (result.IsSuccess && _isDone is not null)
         {
-            bool isDone = _isDone(Now) || ObserveUntil(PatienceSeconds, _isDone);
+            bool isDone = _isDone(Now) || _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, _isDone);
             ViolationException.ThrowIf(
-                !isDone, "e", $"the command reported success, but the observer does not see its effect: {_previousCommand}");
+                !isDone, "e", $"the command reported success, but the observer does not see its effect: {_runner.PreviousCommand}");
         }
 
         return result.ToString();
@@ -268,7 +263,7 @@ internal sealed partial class SequenceRun : IDisposable
     {
         if (Now.Problem(_workstation.Topology) is { } problem && _advice.IsOk())
         {
-            ViolationException.ThrowIf(Observe().Problem(_workstation.Topology) == problem, "e", $"the status is Ok, but {problem}");
+            ViolationException.ThrowIf(_observer.Observe().Problem(_workstation.Topology) == problem, "e", $"the status is Ok, but {problem}");
         }
     }
 }
