@@ -33,7 +33,7 @@ internal static class ManyHosts
         for (int round = 0; round <= Rounds; round++)
         {
             ssh.Add(await MeasureAsync("ssh", round, address => Programs.RunAsync("ssh", script, [.. hosts.SshOptions, address, "sh -s"]), hosts.Addresses).ConfigureAwait(false));
-            module.Add(await MeasureAsync("module", round, address => LookAsync(hosts.Target(address)), hosts.Addresses).ConfigureAwait(false));
+            module.Add(await MeasureAsync("module", round, address => InspectAsync(hosts.Target(address)), hosts.Addresses).ConfigureAwait(false));
         }
 
         double ratio = Row.Median(module.Skip(1)) / Row.Median(ssh.Skip(1));
@@ -41,7 +41,7 @@ internal static class ManyHosts
         await MeasureMemoryAsync(hosts).ConfigureAwait(false);
     }
 
-    private static async Task LookAsync(ResolvedSshTarget target)
+    private static async Task InspectAsync(ResolvedSshTarget target)
     {
         await using HostSession session = await HostSession.OpenAsync(new SshNetConnector(), target, null, CancellationToken.None).ConfigureAwait(false);
         await session.ObserveAsync(Steps, CancellationToken.None).ConfigureAwait(false);

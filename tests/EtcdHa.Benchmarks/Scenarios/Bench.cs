@@ -11,7 +11,7 @@ internal sealed class Bench : IDisposable
     {
         Import = import;
         Warm = warm;
-        PageTool = guideTool;
+        GuideTool = guideTool;
     }
 
     public static IReadOnlyList<EtcdMember> Hosts
@@ -23,7 +23,7 @@ internal sealed class Bench : IDisposable
 
     public string Import { get; }
     public Prompt Warm { get; }
-    public string PageTool { get; }
+    public string GuideTool { get; }
 
     public static async Task<Bench> OpenAsync(string module)
     {

@@ -21,11 +21,11 @@ internal sealed class LabCluster : IDisposable
         Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
         string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
         File.Copy(Bench.Lab("KEY"), $"{Folder}/key");
-        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{Way(i).Host}]:{Way(i).Port},{keys[firstHost + i]}"));
+        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{SshEndpoint(i).Host}]:{SshEndpoint(i).Port},{keys[firstHost + i]}"));
         File.WriteAllLines($"{Folder}/ssh_config",
         [
             "User ubuntu", "IdentityFile key", "UserKnownHostsFile known_hosts", "BatchMode yes",
-            .. _members.Select((m, i) => $"Host {m.Name}\nHostName {Way(i).Host}\nPort {Way(i).Port}"),
+            .. _members.Select((m, i) => $"Host {m.Name}\nHostName {SshEndpoint(i).Host}\nPort {SshEndpoint(i).Port}"),
         ]);
     }
 
@@ -37,7 +37,7 @@ internal sealed class LabCluster : IDisposable
 
     public Task DescribeAsync() => _bench.Warm.RunAsync($$"""
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
-        {{string.Join(", ", _members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {Way(i).Host}:{Way(i).Port})"))}} |
+        {{string.Join(", ", _members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {SshEndpoint(i).Host}:{SshEndpoint(i).Port})"))}} |
         New-EtcdTopology -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm {{_algorithm}}
         -SshUser ubuntu -IdentityFile {{Folder}}/key -KnownHostsFile {{Folder}}/known_hosts -InitialClusterToken benchmark
         -ExtraArg quota-backend-bytes=4294967296 |
@@ -78,6 +78,6 @@ internal sealed class LabCluster : IDisposable
         }
     }
 
-    private (string Host, int Port) Way(int member)
+    private (string Host, int Port) SshEndpoint(int member)
         => _proxies.Length == 0 ? (_members[member].Address, 22) : (DelayingProxy.Address, _proxies[member].Port);
 }

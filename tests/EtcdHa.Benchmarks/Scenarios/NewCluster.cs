@@ -17,8 +17,8 @@ internal static class NewCluster
         await BuildAsync(bench.Warm, cluster, Install);
         List<double>[] took = await Rounds.TakeAsync(
             7,
-            () => FloorAsync(bench, cluster),
-            () => PageAsync(bench, cluster),
+            () => BaselineAsync(bench, cluster),
+            () => GuideAsync(bench, cluster),
             () => BuildAsync(bench.Warm, cluster, Install),
             () => BuildAsync(bench.Warm, cluster, Steps),
             () => ColdAsync(bench, cluster, memory),
@@ -38,10 +38,10 @@ internal static class NewCluster
         await cluster.ResetAsync();
     }
 
-    public static IAsyncEnumerable<Row> WithRsaAsync(Bench bench) => AgainstPageAsync(bench, "RSA-2048", "RSA-2048", null, 0.6);
+    public static IAsyncEnumerable<Row> WithRsaAsync(Bench bench) => AgainstGuideAsync(bench, "RSA-2048", "RSA-2048", null, 0.6);
 
     public static IAsyncEnumerable<Row> DistantAsync(Bench bench)
-        => AgainstPageAsync(bench, "round trips of 20 ms", "ECDSA-P256", TimeSpan.FromMilliseconds(20), 0.25);
+        => AgainstGuideAsync(bench, "round trips of 20 ms", "ECDSA-P256", TimeSpan.FromMilliseconds(20), 0.25);
 
     public static async IAsyncEnumerable<Row> OfEachSizeAsync(Bench bench)
     {
@@ -50,7 +50,7 @@ internal static class NewCluster
             using LabCluster cluster = new(bench, members);
             List<double> memory = [];
             List<double>[] took = await Rounds.TakeAsync(
-                3, () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => ColdAsync(bench, cluster, memory));
+                3, () => BaselineAsync(bench, cluster), () => GuideAsync(bench, cluster), () => ColdAsync(bench, cluster, memory));
             string what = $"Install-EtcdCluster in a new pwsh, {members} member{(members > 1 ? "s" : "")}";
             yield return new(what, took[2], "baseline", took[0]);
             yield return new(what, took[2], "kubeadm guide", took[1]);
@@ -121,7 +121,7 @@ internal static class NewCluster
         await cluster.ResetAsync();
     }
 
-    private static async IAsyncEnumerable<Row> AgainstPageAsync(
+    private static async IAsyncEnumerable<Row> AgainstGuideAsync(
         Bench bench, string what, string algorithm, TimeSpan? roundTrip, double target)
     {
         foreach (int members in (int[])[3, 5, 7])
@@ -129,7 +129,7 @@ internal static class NewCluster
             using LabCluster cluster = new(bench, members, algorithm, roundTrip);
             List<double>[] took = await Rounds.TakeAsync(
                 members == 3 ? 5 : 1,
-                () => FloorAsync(bench, cluster), () => PageAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
+                () => BaselineAsync(bench, cluster), () => GuideAsync(bench, cluster), () => BuildAsync(bench.Warm, cluster, Install));
             string name = $"Install-EtcdCluster, warm, {what}{(members == 3 ? "" : $", {members} members, once")}";
             yield return new(name, took[2], "baseline", took[0]);
             yield return new(name, took[2], "kubeadm guide", took[1]) { Target = members == 3 ? WithKubeadm(target) : null };
@@ -148,13 +148,13 @@ internal static class NewCluster
         return took;
     }
 
-    private static async Task<double> FloorAsync(Bench bench, LabCluster cluster)
+    private static async Task<double> BaselineAsync(Bench bench, LabCluster cluster)
     {
         await BuildAsync(bench.Warm, cluster, $"{Prepare} | New-EtcdStaticPodManifest");
         return await cluster.RivalAsync("floor");
     }
 
-    private static async Task<double> PageAsync(Bench bench, LabCluster cluster)
+    private static async Task<double> GuideAsync(Bench bench, LabCluster cluster)
     {
         await BuildAsync(bench.Warm, cluster, "New-EtcdKubeadmConfig | New-EtcdStaticPodManifest");
         return await cluster.RivalAsync("page");

@@ -5,7 +5,7 @@ internal static class RunningCluster
 {
     private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
 
-    public static async IAsyncEnumerable<Row> LooksAsync(Bench bench)
+    public static async IAsyncEnumerable<Row> QueriesAsync(Bench bench)
     {
         using LabCluster cluster = new(bench);
         await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);

@@ -16,7 +16,7 @@ internal static class ScenarioRunner
         ("Members", NewCluster.OfEachSizeAsync),
         ("Copy", NewCluster.CopyAsync),
         ("Stop", NewCluster.StopAsync),
-        ("Running", RunningCluster.LooksAsync),
+        ("Running", RunningCluster.QueriesAsync),
         ("Programs", RunningCluster.ProgramsAsync),
         ("Roll", RunningCluster.RollAsync),
         ("Drill", RunningCluster.DrillAsync),
@@ -46,7 +46,7 @@ internal static class ScenarioRunner
         using Bench bench = await Bench.OpenAsync(module);
         string? processor = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal));
         string machine = $"{Environment.ProcessorCount} cores ({processor?.Split(": ")[1]}), {RuntimeInformation.OSDescription}, "
-            + $"{RuntimeInformation.FrameworkDescription}; the page with {bench.PageTool}";
+            + $"{RuntimeInformation.FrameworkDescription}; the page with {bench.GuideTool}";
         Console.WriteLine($"{machine}\n\n{Row.Heading}");
         List<Row> rows = [];
         foreach (var scenario in All.Where(s => names.Length == 0 || names.Contains(s.Name, StringComparer.OrdinalIgnoreCase)))

@@ -13,7 +13,7 @@ internal static class Pwsh
         typeof(Pwsh).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!, "pwsh.dll");
 
     // Only guards against a hang. On a busy machine, a second of work can take a minute.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(5);
 
     public static Process Start(params string[] arguments)
     {
@@ -52,10 +52,10 @@ internal static class Pwsh
     {
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> errors = process.StandardError.ReadToEndAsync();
-        if (!process.WaitForExit(Patience))
+        if (!process.WaitForExit(ExitTimeout))
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"pwsh did not end within {Patience.TotalSeconds} s: {output.Result}{errors.Result}");
+            throw new TimeoutException($"pwsh did not end within {ExitTimeout.TotalSeconds} s: {output.Result}{errors.Result}");
         }
 
         return new PwshResult(process.ExitCode, output.Result, errors.Result);

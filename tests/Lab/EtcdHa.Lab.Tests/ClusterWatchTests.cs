@@ -23,7 +23,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        using (Hosts[1].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
+        using (Hosts[1].Inject($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
             await observer.UntilAsync(now => now is { MinHealthy: 2, MinProcesses: 2 });
         }
@@ -39,8 +39,8 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        using (Hosts[0].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
-        using (Hosts[1].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
+        using (Hosts[0].Inject("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
+        using (Hosts[1].Inject("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
         {
             await observer.UntilAsync(now => now is { MinHealthy: 0, FailedWrites: > 0 });
         }

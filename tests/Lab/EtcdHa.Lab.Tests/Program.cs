@@ -21,7 +21,7 @@ internal static class Program
         }
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(members, staging).ConfigureAwait(false);
-        await observer.CalmAsync().ConfigureAwait(false);
+        await observer.MeasureBaselineAsync().ConfigureAwait(false);
         using Process command = Process.Start(new ProcessStartInfo(file, arguments))!;
         await command.WaitForExitAsync().ConfigureAwait(false);
         await Console.Error.WriteLineAsync(observer.Seen().ToString()).ConfigureAwait(false);

@@ -155,13 +155,13 @@ public sealed class RealKubernetesTests
         using var folder = OperatorFolder.Build(lab.Folder);
         InitControlPlane(folder, controlPlane);
         await using var client = new KubernetesClient(controlPlane);
-        const string Authority = "/etc/kubernetes/pki/etcd/ca.crt";
-        string oldAuthority = controlPlane[0].Sha256(Authority);
+        const string CaCertificate = "/etc/kubernetes/pki/etcd/ca.crt";
+        string oldCa = controlPlane[0].Sha256(CaCertificate);
         string[] apiServers = [.. controlPlane.Select(host => host.ApiServerProcess())];
 
         await client.WithoutFailuresAsync("CA rotation", () => folder.Succeed("T | Update-EtcdCertificateAuthority", TimeSpan.FromMinutes(15)));
 
-        Assert.All(controlPlane, host => Assert.NotEqual(oldAuthority, host.Sha256(Authority)));
+        Assert.All(controlPlane, host => Assert.NotEqual(oldCa, host.Sha256(CaCertificate)));
         Assert.All(controlPlane, (host, index) => Assert.NotEqual(apiServers[index], host.ApiServerProcess()));
         client.RequireNothingLost();
         folder.RequireNoDrift();

@@ -4,7 +4,7 @@ namespace EtcdHa.Tests.Commands;
 
 public sealed class KubeadmConfigCommandTests : CommandTest
 {
-    private const string Page = "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology";
+    private const string GuideTopology = "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology";
 
     [Theory]
     [InlineData("v1.13.12", "v1beta1")]
@@ -13,7 +13,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("v1.36.3", "v1beta4")]
     public void The_API_version_follows_the_Kubernetes_version_and_the_files_can_be_imported_again(string version, string api)
     {
-        Run($"$topology = {Page} -KubernetesVersion {version} -HealthCheckTimeout 10m; $configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
+        Run($"$topology = {GuideTopology} -KubernetesVersion {version} -HealthCheckTimeout 10m; $configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
         Assert.Equal(api, One<string>("$configs[0].ApiVersion"));
         Assert.Equal(api, One<string>("$topology.KubeadmApiVersion"));
 
@@ -30,7 +30,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void Paths_can_be_piped_into_Import_EtcdKubeadmConfig()
     {
-        Run($"$configs = {Page} | New-EtcdKubeadmConfig");
+        Run($"$configs = {GuideTopology} | New-EtcdKubeadmConfig");
 
         Assert.Equal(3, One<EtcdTopology>("($configs | ForEach-Object { $_.Path }) | Import-EtcdKubeadmConfig").Members.Count);
     }
@@ -38,8 +38,8 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void ClusterConfigurationOnly_omits_InitConfiguration_and_is_refused_for_new_versions()
     {
-        Assert.DoesNotContain("InitConfiguration", One<string>($"({Page} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"), StringComparison.Ordinal);
-        Refusal($"{Page} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyUnsupported", "NewEtcdKubeadmConfig");
+        Assert.DoesNotContain("InitConfiguration", One<string>($"({GuideTopology} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"), StringComparison.Ordinal);
+        Refusal($"{GuideTopology} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyUnsupported", "NewEtcdKubeadmConfig");
         Assert.False(Directory.Exists(Folder["none"]));
     }
 
@@ -57,7 +57,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void One_missing_or_unreadable_file_fails_the_whole_import()
     {
-        Run($"$null = {Page} | New-EtcdKubeadmConfig");
+        Run($"$null = {GuideTopology} | New-EtcdKubeadmConfig");
 
         Refusal("Import-EtcdKubeadmConfig ./etcd-staging/infra0/kubeadmcfg.yaml, ./etcd-staging/infra9/kubeadmcfg.yaml", "PathNotFound", "ImportEtcdKubeadmConfig");
         Refusal("Import-EtcdKubeadmConfig ./etcd-staging/infra0", "TopologyFileUnreadable", "ImportEtcdKubeadmConfig");
@@ -66,7 +66,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void ExtraEnv_accepts_text_or_a_hashtable_with_a_field_path()
     {
-        EtcdTopology topology = One<EtcdTopology>($"{Page} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
+        EtcdTopology topology = One<EtcdTopology>($"{GuideTopology} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
 
         Assert.Equal([new("GOMAXPROCS", "2"), new() { Name = "POD_IP", FieldPath = "status.podIP" }], topology.ExtraEnvs);
     }
@@ -74,7 +74,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void The_external_config_is_returned_as_text_and_is_written_to_a_file_if_a_path_is_given()
     {
-        Run($"$topology = {Page}; $text = $topology | New-EtcdExternalConfig; $file = $topology | New-EtcdExternalConfig ./kubeadm-config.yaml");
+        Run($"$topology = {GuideTopology}; $text = $topology | New-EtcdExternalConfig; $file = $topology | New-EtcdExternalConfig ./kubeadm-config.yaml");
 
         string text = One<string>("$text.Content");
         Assert.Contains("    external:\n        endpoints:\n        - https://10.0.0.6:2379\n", text, StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("-KubernetesVersion v1.34.3 -ImageTag 3.5.24-0", "", 0, 0)]
     public void An_etcd_that_kubeadm_would_refuse_is_a_warning_with_the_upgrade_command(string topology, string config, int ofTopology, int ofConfig)
     {
-        Run($"$null = {Page} {topology} -WarningVariable first | New-EtcdExternalConfig {config} -WarningVariable second");
+        Run($"$null = {GuideTopology} {topology} -WarningVariable first | New-EtcdExternalConfig {config} -WarningVariable second");
 
         const string Count = "@({0} | Where-Object Message -like '*Update-EtcdCluster -EtcdVersion 3.5.24*').Count";
         Assert.Equal(ofTopology, One<int>(Count.Replace("{0}", "$first", StringComparison.Ordinal)));
@@ -101,9 +101,9 @@ public sealed class KubeadmConfigCommandTests : CommandTest
 
     [Fact]
     public void Piped_member_results_give_one_external_config_per_cluster() =>
-        Assert.Single(All<EtcdExternalConfig>($"{Page} | New-EtcdKubeadmConfig | New-EtcdExternalConfig"));
+        Assert.Single(All<EtcdExternalConfig>($"{GuideTopology} | New-EtcdKubeadmConfig | New-EtcdExternalConfig"));
 
     [Fact]
     public void An_external_config_for_an_unsupported_Kubernetes_version_is_refused() =>
-        Refusal($"{Page} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersionUnsupported", "NewEtcdExternalConfig");
+        Refusal($"{GuideTopology} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersionUnsupported", "NewEtcdExternalConfig");
 }

@@ -5,7 +5,7 @@ namespace EtcdHa.Tests.Commands;
 /// <summary>The cmdlets that create and show plans, without a reachable host.</summary>
 public sealed class PlanCommandTests : CommandTest
 {
-    private static readonly EtcdTopology Wanted = new()
+    private static readonly EtcdTopology Desired = new()
     {
         Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7")],
         KubernetesVersion = "v1.36.3",
@@ -85,17 +85,17 @@ public sealed class PlanCommandTests : CommandTest
 
     private static EtcdPlan Plan() => new()
     {
-        Topology = Wanted,
+        Topology = Desired,
         StagingPath = Path.GetFullPath("/staging"),
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,
-        Hosts = [new EtcdPlanHost { Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", IsEtcdRunning = true }],
+        Hosts = [new EtcdPlanHost { Member = Desired.Members[1], HostName = "ubuntu@192.0.2.7", IsEtcdRunning = true }],
         Steps =
         [
             new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Action = "Write the topology", Target = "/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
             new EtcdPlanStep
             {
-                Number = 2, Component = EtcdComponent.StaticPod, Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
+                Number = 2, Component = EtcdComponent.StaticPod, Member = Desired.Members[1], HostName = "ubuntu@192.0.2.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
                 Change = EtcdChange.Updated, After = new() { Owner = "root:root", Mode = "0600" }, RestartsEtcd = true, IsDisruptive = true, Reason = "content differs",
             },
         ],

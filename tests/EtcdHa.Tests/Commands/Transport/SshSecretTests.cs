@@ -9,7 +9,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 {
     private const string Passphrase = "kEypassphr4se";
     private const string Password = "l0ginpassw0rd";
-    private const string Look = "$topology | Test-EtcdMemberFiles -Verbose -Debug ";
+    private const string Check = "$topology | Test-EtcdMemberFiles -Verbose -Debug ";
 
     private readonly TestSshd _host;
     private readonly string _key;
@@ -39,7 +39,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         Session.Host.Secrets.Enqueue("wr0ngphrase");
         Session.Host.Secrets.Enqueue(Passphrase);
 
-        ScriptResult result = Run(Look);
+        ScriptResult result = Run(Check);
 
         Wording.Approve(Session.Host.SecretQuestions.Select(question => question.Replace(_key, "<key>", StringComparison.Ordinal)));
         Assert.Equal(3, result.Verbose.Count(line => line.Contains($"logged in with {_key} (ssh-ed25519 SHA256:", StringComparison.Ordinal)));
@@ -49,7 +49,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     [Fact]
     public void Without_a_prompt_an_encrypted_key_is_an_error_that_recommends_KeyPassphrase()
     {
-        ScriptResult result = Session.Invoke(Look);
+        ScriptResult result = Session.Invoke(Check);
 
         Assert.Equal(3, result.Errors.Count);
         Assert.All(result.Errors, error => Assert.Equal("SshIdentityFileEncrypted,EtcdHa.Commands.TestEtcdMemberFilesCommand", error.FullyQualifiedErrorId));
@@ -60,7 +60,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     [Fact]
     public void KeyPassphrase_decrypts_the_key_for_all_hosts_without_a_prompt()
     {
-        ScriptResult result = Run(Secret("p", Passphrase) + Look + "-KeyPassphrase $p");
+        ScriptResult result = Run(Secret("p", Passphrase) + Check + "-KeyPassphrase $p");
 
         Assert.Empty(Session.Host.SecretQuestions);
         AssertNoSecret(result);
@@ -72,7 +72,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         int before = _host.LogCount("Failed password");
 
         ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", Password)
-            + "$c = [pscredential]::new('root', $w); " + Look + "-KeyPassphrase $p -Credential $c -Member infra0");
+            + "$c = [pscredential]::new('root', $w); " + Check + "-KeyPassphrase $p -Credential $c -Member infra0");
 
         string message = Assert.Single(result.Errors).Exception.Message;
         Assert.StartsWith("SshAuthenticationFailed", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);

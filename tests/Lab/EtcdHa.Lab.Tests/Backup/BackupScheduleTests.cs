@@ -58,7 +58,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Schedule("Register");
         LabHost leader = Leader;
         const string Tool = "/proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl";
-        using (leader.Plant($"mv {Tool} {Tool}.gone", $"mv {Tool}.gone {Tool}"))
+        using (leader.Inject($"mv {Tool} {Tool}.gone", $"mv {Tool}.gone {Tool}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             EtcdBackupSchedule failing = Schedule("Get");
@@ -75,7 +75,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         }
 
         // A backup never uses the last free space of a disk that etcd may need.
-        using (leader.Plant($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
+        using (leader.Inject($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             Assert.Matches($@" \d+ .*{Folder}\b.* \d+ ", Schedule("Get").Reason);
@@ -85,14 +85,14 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(EtcdBackupScheduleState.Ok, Schedule("Get").State);
 
         const string Status = "/var/lib/etcdha/backup.status.part";
-        using (leader.Plant($"mkdir {Status}", $"rmdir {Status}"))
+        using (leader.Inject($"mkdir {Status}", $"rmdir {Status}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             Assert.Contains("journalctl", Schedule("Get").Reason, StringComparison.Ordinal);
         }
 
         // Another process that is named etcd is ignored, even if it runs as root.
-        using (leader.Plant(
+        using (leader.Inject(
             "cp /usr/bin/sleep /root/etcd; /root/etcd 300 > /dev/null 2>&1 < /dev/null & echo $! > /root/etcd.pid",
             "kill $(cat /root/etcd.pid); rm /root/etcd /root/etcd.pid"))
         {
@@ -108,7 +108,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         LabHost[] followers = [.. Hosts.Where(h => h != leader)];
         Assert.False(TakesBackup(followers[0]));
 
-        using (leader.Plant($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
+        using (leader.Inject($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             Assert.True(TakesBackup(followers[0]));

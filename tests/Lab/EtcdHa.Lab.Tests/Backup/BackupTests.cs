@@ -23,7 +23,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
             h => File.ReadAllText(Path.Combine(Path.ChangeExtension(backup.Path, ".cluster"), "manifests", h.Name + ".yaml")).TrimEnd('\n')));
 
         // Restore the backup in a container that has only a loopback interface.
-        using IDisposable drill = host.Plant("mkdir /root/drill", "rm -r /root/drill");
+        using IDisposable drill = host.Inject("mkdir /root/drill", "rm -r /root/drill");
         host.Write("/root/drill/base64", Convert.ToBase64String(File.ReadAllBytes(backup.Path)));
         host.Write("/root/drill/start", """
             cd /drill

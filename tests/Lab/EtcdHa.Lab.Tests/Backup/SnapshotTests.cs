@@ -11,8 +11,8 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
     {
         using var folder = new TemporaryFolder();
         string saved = $"{Cluster.Topology.DataDirectory}/saved.db";
-        Tell("put snapshot 1");
-        Tell($"snapshot save {saved}");
+        RunEtcdctl("put snapshot 1");
+        RunEtcdctl($"snapshot save {saved}");
         File.WriteAllBytes(folder["own.db"], Convert.FromBase64String(Hosts[0].Root($"base64 -w0 {saved}; rm {saved}")));
         File.Copy(Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db"), folder["other.db"]);
         Session.Set("folder", folder.Path);
@@ -31,7 +31,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
     {
         using var folder = new TemporaryFolder();
         Session.Set("folder", folder.Path);
-        Tell("put boot 1");
+        RunEtcdctl("put boot 1");
         Run<EtcdBackup>("$topology | Backup-EtcdCluster $folder -StagingPath $staging");
         string before = Hosts[1].Root("pgrep -x etcd; cat /proc/net/tcp | grep -c ' 0A '");
         using IDisposable noexec = Faults.MountNoExec(Hosts[1], "/var/lib/etcdha");
@@ -49,5 +49,5 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("", Hosts[1].Root("ls -d /var/lib/etcdha/boot.* 2>/dev/null || :; pgrep -f unix://clients || :"));
     }
 
-    private void Tell(string command) => Etcdctl.Run(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", command);
+    private void RunEtcdctl(string command) => Etcdctl.Run(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", command);
 }

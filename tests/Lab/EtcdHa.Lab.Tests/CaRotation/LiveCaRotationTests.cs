@@ -10,7 +10,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class LiveCaRotationTests(OwnClusters clusters)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(5);
 
     [LabFact]
     public Task Fault37_A_rotation_killed_in_TrustBoth_is_finished_from_another_workstation_and_no_write_fails()
@@ -24,28 +24,28 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string staging = Path.Combine(clusters.Reset(), "staging");
-        EtcdTopology topology = Procedure.Run(hosts, staging).Topology;
+        EtcdTopology topology = GuideRun.Run(hosts, staging).Topology;
         using var session = new LabSession();
         session.Set("topology", topology);
         session.Set("staging", staging);
         string endpoint = $"https://{hosts[0].Address}:2379";
         Etcdctl.Run(hosts[0], topology, endpoint, "put kept yes");
         string ca = Path.Combine(staging, "pki/etcd/ca");
-        string ended = Reissued.By(staging, ca, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
+        string expired = Reissued.By(staging, ca, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
         foreach (string file in Directory.EnumerateFiles(staging, "ca.crt", SearchOption.AllDirectories))
         {
-            File.WriteAllText(file, ended);
+            File.WriteAllText(file, expired);
         }
 
         Parallel.ForEach(hosts, host =>
         {
-            host.Write("/etc/kubernetes/pki/etcd/ca.crt", ended);
+            host.Write("/etc/kubernetes/pki/etcd/ca.crt", expired);
             host.Root("cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; until pgrep -x etcd; do sleep 0.1; done");
         });
 
         ErrorRecord refused = Assert.Single(session.Run("$topology | Update-EtcdCertificate -StagingPath $staging").Errors);
         Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
-        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
 
         Assert.Equal(3, result.As<EtcdCaRotationResult>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("has expired", StringComparison.Ordinal));
@@ -60,16 +60,16 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         string folder = clusters.Reset();
         string lost = Path.Combine(folder, "first");
         using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, lost).Topology);
+        session.Set("topology", GuideRun.Run(hosts, lost).Topology);
         session.Set("lost", lost);
         session.Set("staging", Path.Combine(folder, "second"));
-        session.Run("'TrustBoth', 'Reissue' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
+        session.Run("'TrustBoth', 'Reissue' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", ScriptTimeout).RequireNoErrors();
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, folder);
         Directory.Delete(lost, recursive: true);
         const string Rotate = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
         Assert.StartsWith("OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", Patience);
+        ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", ScriptTimeout);
 
         Assert.Equal(9, result.RequireNoErrors().As<EtcdCaRotationResult>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("has no CA", StringComparison.Ordinal));
@@ -80,17 +80,17 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
     [LabFact]
     public async Task A_failed_RemoveOldCa_is_undone_with_the_old_key_from_a_host_after_the_API_server_restarts()
     {
-        const string Authority = "/etc/kubernetes/pki/etcd/ca";
+        const string Ca = "/etc/kubernetes/pki/etcd/ca";
         const string Restart = "sleep 2; systemctl restart api-stand-in";
         IReadOnlyList<LabHost> all = LabEnvironment.Hosts(5);
         LabHost[] hosts = [.. all.Take(3)];
         string staging = Path.Combine(clusters.Reset(), "staging");
         using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        session.Set("topology", GuideRun.Run(hosts, staging).Topology);
         using var staged = StagedTopologyFile.WithControlPlane(staging, all[3], all[4]);
         File.Delete(Path.Combine(staging, "pki/etcd/ca.key"));
-        string before = hosts[0].Root($"sha256sum {Authority}.*");
-        using IDisposable server = all[3].Plant(
+        string before = hosts[0].Root($"sha256sum {Ca}.*");
+        using IDisposable server = all[3].Inject(
             "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
@@ -99,25 +99,25 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         Rotate("-Phase Reissue").RequireNoErrors();
 
         // RemoveOldCa updates one control plane host and fails on the other. The first API server then restarts with only the new CA.
-        using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
+        using (all[4].Inject($"mount --bind {Ca}.crt {Ca}.crt", $"umount {Ca}.crt"))
         {
             Assert.NotEmpty(Rotate("-Phase RemoveOldCa").Errors);
         }
 
-        Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
+        Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Ca}.crt"));
 
         ScriptResult keyless = RequireRefused("CaKeyMissing");
-        Assert.Contains(keyless.Warnings, w => w.Contains(hosts[0].Address, StringComparison.Ordinal) && w.Contains($"{Authority}.key.etcdha-old", StringComparison.Ordinal));
-        File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
+        Assert.Contains(keyless.Warnings, w => w.Contains(hosts[0].Address, StringComparison.Ordinal) && w.Contains($"{Ca}.key.etcdha-old", StringComparison.Ordinal));
+        File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Ca}.key.etcdha-old") + "\n");
         RequireRefused("ApiServerManualRestartRequired");
         all[3].Root(Restart);
         Rotate("-Undo").RequireNoErrors();
 
-        Assert.Equal(before, hosts[0].Root($"sha256sum {Authority}.*"));
+        Assert.Equal(before, hosts[0].Root($"sha256sum {Ca}.*"));
         Assert.True(observer.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, observer.Seen().ToString());
 
         ScriptResult Rotate(string how) => session.Run(
-            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", Patience);
+            $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", ScriptTimeout);
 
         ScriptResult RequireRefused(string errorId)
         {
@@ -134,7 +134,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         string lost = Path.Combine(folder, "first");
         string staging = Path.Combine(folder, "second");
         using var session = new LabSession();
-        session.Set("topology", Procedure.Run(hosts, lost).Topology);
+        session.Set("topology", GuideRun.Run(hosts, lost).Topology);
         session.Set("staging", staging);
         string oldKey = File.ReadAllText(Path.Combine(lost, "pki/etcd/ca.key"));
         using X509Certificate2 oldClient = Client(lost);
@@ -153,14 +153,14 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
                 // not trust the new CA yet still does.
                 const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Reissue -StagingPath $staging -Confirm:$false";
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);
-                ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
+                ErrorRecord unknown = Assert.Single(session.Run(Leaves, ScriptTimeout).Errors);
                 Assert.StartsWith("UnknownClientsConnected,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
                 Assert.Matches($@"{hosts[2].Address} \([^,)]*{hosts[0].Name}\)", unknown.ToString());
-                ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", Patience);
+                ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", ScriptTimeout);
                 Assert.StartsWith("CaVerificationFailed,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }
 
-            ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
+            ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout);
             WatchReport seen = observer.Seen();
             TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
 
@@ -195,7 +195,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
             $ErrorActionPreference = 'Stop'
             Import-Module '{{BuiltModule.Manifest}}'
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
-            {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{Procedure.DocumentedTopology}} |
+            {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{GuideRun.DefaultTopology}} |
                 Update-EtcdCertificateAuthority -Phase TrustBoth -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
 
             """);

@@ -13,14 +13,14 @@ public sealed class RenewalUnderLoadTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
         string staging = clusters.Reset();
-        EtcdTopology topology = Procedure.Run(hosts, staging).Topology;
+        EtcdTopology topology = GuideRun.Run(hosts, staging).Topology;
         using var session = new LabSession();
         session.Set("topology", topology);
 
         foreach ((string how, string algorithm) in new[] { ("", "id-ecPublicKey"), (" -KeyAlgorithm RSA-2048", "rsaEncryption") })
         {
             await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
-            await observer.CalmAsync();
+            await observer.MeasureBaselineAsync();
             string command = $"$topology | Update-EtcdCertificate{how} -StagingPath '{staging}'";
             EtcdCertificateRenewal[] rows = [.. session.Run(command, TimeSpan.FromMinutes(5)).RequireNoErrors().As<EtcdCertificateRenewal>()];
             WatchReport seen = observer.Seen();

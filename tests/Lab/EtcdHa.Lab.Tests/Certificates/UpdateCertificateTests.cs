@@ -73,7 +73,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     public void Fault33_A_member_that_still_presents_its_old_certificate_stops_the_renewal()
     {
         string[] others = Others();
-        using (Hosts[0].Plant(
+        using (Hosts[0].Inject(
             "cp -a /etc/kubernetes/pki /run/other-pki && mount --bind /run/other-pki /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -rf /run/other-pki"))
         {
             ScriptResult result = Run(Update);
@@ -105,7 +105,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     public void Fault36_A_renewal_is_refused_if_the_peer_source_address_of_a_host_is_not_in_its_SANs()
     {
         string before = Hosts[1].Sha256(OnHost + "etcd/peer.crt");
-        using (Hosts[1].Plant(
+        using (Hosts[1].Inject(
             $"ip address add 10.9.0.9/32 dev lo && ip route add {Hosts[0].Address}/32 dev $(ip -o route get {Hosts[0].Address} | sed 's/.* dev \\([^ ]*\\).*/\\1/') src 10.9.0.9",
             $"ip route del {Hosts[0].Address}/32 || :; ip address del 10.9.0.9/32 dev lo || :"))
         {

@@ -6,13 +6,13 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>No command stops a member that the quorum needs, even if two operators work at the same time.</summary>
 public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     // Each command would restart every member that it reaches, or remove one member.
     [LabFact]
     public Task With_one_member_unreachable_no_command_stops_a_second_member() => RequireOthersUntouchedAsync(
         Faults.Unplugged,
-        Cluster.Topology.GivingUpOn(Hosts[2]),
+        Cluster.Topology.WithShortConnectTimeout(Hosts[2]),
         "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeout 2",
         "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
         "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
@@ -30,9 +30,9 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
     {
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", "3")] });
         string[] before = [.. Hosts.Select(Etcd)];
-        using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
+        using (Hosts[2].Inject("systemctl stop kubelet", "systemctl start kubelet"))
         {
-            Assert.Equal(["PreflightFailed"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", Patience).ErrorIds);
+            Assert.Equal(["PreflightFailed"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", ScriptTimeout).ErrorIds);
         }
 
         Assert.Equal(before, Hosts.Select(Etcd));
@@ -49,14 +49,14 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         second.Set("staging", other);
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", Patience));
-        ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
+        Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", ScriptTimeout));
+        ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", ScriptTimeout);
         ScriptResult[] both = [ours, await theirs];
 
         Assert.True(observer.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Contains(both, result => result.Errors.Count == 0);
         Assert.All(both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
-        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
+        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", ScriptTimeout).RequireNoErrors();
     }
 
     private async Task RequireOthersUntouchedAsync(Func<LabHost, IDisposable> loss, EtcdTopology topology, params string[] commands)
@@ -73,7 +73,7 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
             await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             foreach (string command in commands)
             {
-                Assert.NotEmpty(Run(command, Patience).Errors);
+                Assert.NotEmpty(Run(command, ScriptTimeout).Errors);
                 Assert.Equal(before, new[] { Etcd(Hosts[0]), Etcd(Hosts[1]) });
             }
 
@@ -83,7 +83,7 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         RequireHealthy();
 
         // Finish what was started on the lost member, and return to the original topology.
-        Run("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false", Patience).RequireNoErrors();
+        Run("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false", ScriptTimeout).RequireNoErrors();
     }
 
     private static string Etcd(LabHost host) => host.Root("pgrep -x etcd");

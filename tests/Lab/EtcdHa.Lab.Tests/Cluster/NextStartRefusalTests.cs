@@ -11,7 +11,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
     {
         // The kubelet is paused, so that the manifest has the variable and the running member does not.
         const string Kubelet = "systemctl kill --kill-whom=main --signal";
-        using IDisposable forced = Hosts[0].Plant(
+        using IDisposable forced = Hosts[0].Inject(
             $"{Kubelet} STOP kubelet; cp -p {Manifest} /root/; "
                 + $"sed -i 's/^    image: .*/    env:\\n    - name: ETCD_FORCE_NEW_CLUSTER\\n      value: \"1\"\\n&/' {Manifest}",
             $"{Start}; {Kubelet} CONT kubelet");
@@ -28,7 +28,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
     public void An_unmounted_data_disk_is_not_treated_as_lost_data()
     {
         LabHost host = Hosts[2];
-        using IDisposable disk = host.Plant(
+        using IDisposable disk = host.Inject(
             $"""
             {Stop}
             mv /var/lib/etcd /var/lib/etcd.disk

@@ -26,8 +26,8 @@ public sealed class NextStartTests : IDisposable
     {
         const string Restored = "/var/lib/etcd.restored";
         LabHost host = Build();
-        Ask(host, "put before restore");
-        Ask(host, "snapshot save /var/lib/etcd/s.db");
+        RunEtcdctl(host, "put before restore");
+        RunEtcdctl(host, "snapshot save /var/lib/etcd/s.db");
         string token = host.Root($"sed -n 's/.*--initial-cluster-token=//p' {Manifest}");
         host.Root($"""
             podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/s.db --data-dir /var/lib/etcd/new --name infra0 \
@@ -39,7 +39,7 @@ public sealed class NextStartTests : IDisposable
             {Start}
             """);
         host.Settle();
-        Ask(host, "put after restore");
+        RunEtcdctl(host, "put after restore");
         string before = host.Sha256(Manifest) + host.Processes();
 
         Assert.NotEmpty(Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 5"));
@@ -49,7 +49,7 @@ public sealed class NextStartTests : IDisposable
         Assert.Equal(before, host.Sha256(Manifest) + host.Processes());
 
         // The old data has the same IDs, so a member that is down must not be started on it either.
-        using (host.Plant("systemctl stop kubelet; podman pod rm --all --force --time 0", "systemctl start kubelet"))
+        using (host.Inject("systemctl stop kubelet; podman pod rm --all --force --time 0", "systemctl start kubelet"))
         {
             Assert.Equal(["DataDirectoryMismatch"], Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss"));
         }
@@ -59,7 +59,7 @@ public sealed class NextStartTests : IDisposable
         _session.Run("$topology = $topology | Import-EtcdCluster -StagingPath $staging").RequireNoErrors();
         Assert.Equal(Restored, Topology.DataDirectory);
         Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
-        Assert.Equal("restore", Ask(host, "get after --print-value-only"));
+        Assert.Equal("restore", RunEtcdctl(host, "get after --print-value-only"));
 
         _session.Set("backups", _staging + "-backups");
         EtcdSnapshot booted = _session
@@ -117,11 +117,11 @@ public sealed class NextStartTests : IDisposable
         _staging = _clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(1);
         _session.Set("staging", _staging);
-        _session.Set("topology", Procedure.Run(hosts, _staging).Topology);
+        _session.Set("topology", GuideRun.Run(hosts, _staging).Topology);
         return hosts[0];
     }
 
-    private string Ask(LabHost host, string command)
+    private string RunEtcdctl(LabHost host, string command)
         => Etcdctl.Run(host, Topology, $"https://{host.Address}:2379", command);
 
     private ScriptResult Run(string command) => _session.Run($"$topology | {command} -StagingPath $staging");

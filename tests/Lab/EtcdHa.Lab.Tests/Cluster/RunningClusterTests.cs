@@ -9,7 +9,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(5);
 
     // Two members have hand-written manifests. Each gets an extra flag, because a manifest that differs only in form is not replaced.
     [LabFact]
@@ -21,10 +21,10 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         int requested = Session.Questions.Count;
-        IReadOnlyList<EtcdStaticPod> pods = Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience);
+        IReadOnlyList<EtcdStaticPod> pods = Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging", ScriptTimeout);
 
         // A step asks once before it restarts running members, and does not ask if there is nothing to restart.
-        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
+        Run("$topology | Install-EtcdStaticPod -StagingPath $staging", ScriptTimeout).RequireNoErrors();
         Assert.Equal(requested + 1, Session.Questions.Count);
         RequireUp(observer);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
@@ -40,12 +40,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-        using (new PlantedFault(() => Run<EtcdStaticPod>($"$topology | {Install}", Patience)))
-        using (Faults.KubeletAsInLife(Hosts[0]))
-        using (Faults.KubeletAsInLife(Hosts[1]))
-        using (Faults.KubeletAsInLife(Hosts[2]))
+        using (new InjectedFault(() => Run<EtcdStaticPod>($"$topology | {Install}", ScriptTimeout)))
+        using (Faults.SlowKubelet(Hosts[0]))
+        using (Faults.SlowKubelet(Hosts[1]))
+        using (Faults.SlowKubelet(Hosts[2]))
         {
-            Run<EtcdStaticPod>($"$changed | {Install}", Patience);
+            Run<EtcdStaticPod>($"$changed | {Install}", ScriptTimeout);
 
             RequireUp(observer);
             Assert.All(Hosts, host => Assert.Contains("=4294967296", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
@@ -74,7 +74,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(before, Hosts.Select(h => h.Processes()));
-        RequireUndisturbed(observer);
+        RequireNoDisruption(observer);
     }
 
     [LabFact]
@@ -84,7 +84,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", Patience);
+        ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", ScriptTimeout);
 
         Assert.Equal(["ManifestRolledBack", "MemberSkipped", "MemberSkipped"], failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
         RequireUp(observer);
@@ -95,7 +95,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     public async Task Fault43_A_restart_is_refused_while_another_member_is_down_or_the_kubelet_is_stopped()
     {
         string[] others = [Hosts[0].Processes(), Hosts[1].Processes()];
-        using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
+        using (Hosts[2].Inject($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
             await using (ClusterWatch two = await ClusterWatch.StartAsync([Hosts[0], Hosts[1]], Cluster.Staging))
             {
@@ -115,14 +115,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(others[1], Hosts[1].Processes());
-        RequireUndisturbed(observer);
+        RequireNoDisruption(observer);
     }
 
     [LabFact]
     public void AllowQuorumLoss_restarts_a_member_while_another_is_down_and_the_hosts_record_it()
     {
         const string Restart = "Restart-EtcdMember -AllowQuorumLoss";
-        using (Hosts[2].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
+        using (Hosts[2].Inject($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
             Assert.Single(Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeout 15 -StagingPath $staging -Confirm:$false"));
             Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -StagingPath $staging"), run => run.Command == Restart);
@@ -159,7 +159,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             Assert.Contains("infra1: 2 etcd ", refused.ToString(), StringComparison.Ordinal);
             Assert.Matches(@"second \(\D*\d+", refused.ToString());
-            RequireUndisturbed(observer);
+            RequireNoDisruption(observer);
         }
     }
 
@@ -187,7 +187,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
-            RequireUndisturbed(observer);
+            RequireNoDisruption(observer);
         }
         finally
         {
@@ -201,7 +201,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(h => h.Root("pgrep -x etcd"))];
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        IReadOnlyList<EtcdMemberRestart> restarts = Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
+        IReadOnlyList<EtcdMemberRestart> restarts = Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
         RequireUp(observer);
         Assert.Equal(3, restarts.Count);
@@ -216,8 +216,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     {
         const string Out = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
         const string Back = $"mv /root/etcd.yaml {Manifest}";
-        using (Hosts[1].Plant(Out, Back))
-        using (Hosts[2].Plant(Out, Back))
+        using (Hosts[1].Inject(Out, Back))
+        using (Hosts[2].Inject(Out, Back))
         {
             foreach (string command in (string[])["Add-EtcdMember infra9=10.0.0.99", "Remove-EtcdMember -Member infra1", "Repair-EtcdMember -Member infra1", "Set-EtcdMember -Member infra1 -NewName web"])
             {
@@ -257,7 +257,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(before, Hosts[1].Processes());
-        Assert.Single(Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", Patience));
+        Assert.Single(Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", ScriptTimeout));
     }
 
     private static void RequireUp(ClusterWatch observer)
@@ -266,7 +266,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Assert.True(seen is { MinHealthy: >= 2, MinProcesses: >= 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
-    private static void RequireUndisturbed(ClusterWatch observer)
+    private static void RequireNoDisruption(ClusterWatch observer)
         => Assert.True(observer.Seen() is { MinHealthy: 3, FailedWrites: 0 }, observer.Seen().ToString());
 
     private ErrorRecord RequireRefused(string command, string errorId)

@@ -41,7 +41,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         LoseHost([.. Hosts]);
 
         // One slow host keeps the restore from recording its new token before the kill arrives.
-        using (Hosts[1].Plant(
+        using (Hosts[1].Inject(
             """printf '#!/bin/sh\n[ ! -e /var/lib/etcd/restore/started ] || sleep 4\nexec /usr/bin/sync "$@"\n' | install /dev/stdin /usr/local/bin/sync""",
             "rm -f /usr/local/bin/sync"))
         {

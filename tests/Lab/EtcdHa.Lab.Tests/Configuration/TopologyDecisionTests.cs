@@ -17,7 +17,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void Repair_does_not_copy_the_CA_key_if_the_topology_names_no_CA_key_host()
     {
-        IReadOnlyList<LabHost> hosts = Build(3, Procedure.DocumentedTopology);
+        IReadOnlyList<LabHost> hosts = Build(3, GuideRun.DefaultTopology);
 
         // This is what Install-EtcdCluster -ExcludeCaKey left before the topology had the field.
         hosts[0].Root($"rm {CaKey}");
@@ -74,7 +74,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
         _staging = clusters.Reset();
-        _session.Set("topology", Procedure.Run(hosts, _staging, parameters).Topology);
+        _session.Set("topology", GuideRun.Run(hosts, _staging, parameters).Topology);
         _session.Set("staging", _staging);
         return hosts;
     }

@@ -16,7 +16,7 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         LabHost controlPlane = LabEnvironment.Hosts(4)[3];
         string target = $"ubuntu@{controlPlane.Address}";
         using var staged = new StagedTopologyFile(Cluster.Staging);
-        using IDisposable removed = controlPlane.Plant("true", "rm -rf /etc/control-plane");
+        using IDisposable removed = controlPlane.Inject("true", "rm -rf /etc/control-plane");
         Run($"$topology | Copy-EtcdClientFiles {target} -StagingPath $staging -CertificatesDirectory {Directory}").RequireNoErrors();
         string leaf = Path.Combine(Cluster.Staging, Hosts[0].Name, "pki/apiserver-etcd-client");
         DateTimeOffset now = DateTimeOffset.UtcNow;

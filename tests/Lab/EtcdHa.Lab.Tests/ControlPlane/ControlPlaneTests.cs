@@ -17,7 +17,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     public void A_control_plane_host_gets_three_working_client_files_and_a_second_run_changes_nothing()
     {
         using var staged = new StagedTopologyFile(Cluster.Staging);
-        using IDisposable removed = Hosts[2].Plant("true", "rm -rf /etc/control-plane");
+        using IDisposable removed = Hosts[2].Inject("true", "rm -rf /etc/control-plane");
         string copy = $"$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget {Target} -CertificatesDirectory {Directory}";
 
         EtcdClientFiles first = Assert.Single(Run<EtcdClientFiles>(copy));
@@ -48,7 +48,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_member_blocked_from_a_control_plane_host_is_unhealthy_only_from_that_host()
     {
-        using IDisposable closed = Hosts[2].Plant(
+        using IDisposable closed = Hosts[2].Inject(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[0].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test");
 

@@ -22,13 +22,13 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable running = ApiServer.Run(Hosts[2], New);
         Assert.Empty(Warnings());
 
-        using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
+        using (Hosts[2].Inject("systemctl stop kubelet", "systemctl start kubelet"))
         {
             Assert.Contains("outage", Assert.Single(Warnings()), StringComparison.Ordinal);
         }
 
         Hosts[2].Root("pkill -STOP -x openssl");
-        using (new PlantedFault(() => Hosts[2].Root("pkill -CONT -x openssl")))
+        using (new InjectedFault(() => Hosts[2].Root("pkill -CONT -x openssl")))
         {
             Assert.Contains("not ready", Assert.Single(Warnings()), StringComparison.Ordinal);
         }
@@ -54,7 +54,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
 
         string before = Hosts[2].Fingerprint();
         Assert.Empty(Run(Update + " -WhatIf").RequireNoErrors().Output);
-        using (Hosts[2].Plant(
+        using (Hosts[2].Inject(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[1].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test"))
         {
@@ -90,7 +90,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         Assert.Equal("ApiServerNotFound", IdOf(Refusal(Update)));
-        using IDisposable other = Hosts[2].Plant(
+        using IDisposable other = Hosts[2].Inject(
             $"printf 'spec: {{containers: [{{command: [kube-apiserver, \"--etcd-servers={Gone}\"]}}]}}\\n' > {ApiServer.Manifest}", "rm " + ApiServer.Manifest);
         string before = Hosts[2].Fingerprint();
 

@@ -16,7 +16,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     private const string Wrong = "wrong-password-9932";
 
     private readonly LabSession _session = new();
-    private readonly List<string> _said = [];
+    private readonly List<string> _recorded = [];
 
     [LabFact]
     public void No_secret_appears_in_any_output_process_log_or_file()
@@ -25,8 +25,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         Prepare(work, hosts);
         using var observer = new ProcessWatch(hosts[1]);
-        using IDisposable controlPlane = hosts[2].Plant("rm -rf /etc/control-plane", "rm -rf /etc/control-plane");
-        Procedure();
+        using IDisposable controlPlane = hosts[2].Inject("rm -rf /etc/control-plane", "rm -rf /etc/control-plane");
+        RunGuideSteps();
         PlanRunAndReport(hosts[1]);
         Failures();
         _session.Run("Stop-Transcript").RequireNoErrors();
@@ -34,15 +34,15 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         string processes = observer.Seen();
         Assert.Contains("sudo -k -S", processes, StringComparison.Ordinal);
         string transcript = File.ReadAllText(Path.Combine(work, "transcript"));
-        string said = string.Join('\n', [.. _said, .. _session.HostLines]);
-        Assert.All([transcript, said], text => Assert.Contains("connecting to operator@", text, StringComparison.Ordinal));
+        string output = string.Join('\n', [.. _recorded, .. _session.HostLines]);
+        Assert.All([transcript, output], text => Assert.Contains("connecting to operator@", text, StringComparison.Ordinal));
 
         string[] secrets =
         [
             .. new[] { LabEnvironment.OperatorPassword, Passphrase, Wrong }.SelectMany(Secrets.OfPassword),
             .. Secrets.OfKeys(Path.Combine(work, "files")), .. Secrets.OfFile(LabEnvironment.Key), .. Secrets.OfFile(Path.Combine(work, "encrypted-key")),
         ];
-        Secrets.RequireAbsent("what was said", said, secrets);
+        Secrets.RequireAbsent("what was said", output, secrets);
         Secrets.RequireAbsent("the transcript", transcript, secrets);
         Secrets.RequireAbsent("a process", processes, secrets);
         Assert.All(hosts, host => Secrets.RequireAbsent(host.Name, host.Root(
@@ -72,7 +72,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         _session.Set("login", new PSCredential("operator", LabEnvironment.Secure(LabEnvironment.OperatorPassword)));
         _session.Set("wrongLogin", new PSCredential("operator", LabEnvironment.Secure(Wrong)));
         _session.Run("Start-Transcript \"$work/transcript\"").RequireNoErrors();
-        Say("""
+        RunAndRecord("""
             $VerbosePreference = $DebugPreference = $InformationPreference = 'Continue'
             $say = @{ Verbose = $true; Debug = $true }
             $with = $say + @{ KeyPassphrase = $passphrase; SudoPassword = $sudo }
@@ -84,7 +84,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             """);
     }
 
-    private void Procedure() => Say("""
+    private void RunGuideSteps() => RunAndRecord("""
         $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency @with
         $topology | Install-EtcdKubeletService @with
         $topology | New-EtcdKubeadmConfig -StagingPath $staging @say | New-EtcdCertificateAuthority @say | New-EtcdCertificateSet @say | ForEach-Object { $topology = $_.Topology; $_ }
@@ -99,7 +99,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     private void PlanRunAndReport(LabHost host)
     {
         host.Root("cp /etc/kubernetes/pki/etcd/peer.key /etc/kubernetes/pki/etcd/server.key");
-        Say("""
+        RunAndRecord("""
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
             $run = $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
@@ -115,15 +115,15 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     // Errors print more details than successful commands do.
     private void Failures()
     {
-        Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordIncorrect");
-        Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
-        Say("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
-        Say("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
-        Say("$Error | ForEach-Object { \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
+        RunAndRecord("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordIncorrect");
+        RunAndRecord("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
+        RunAndRecord("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
+        RunAndRecord("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
+        RunAndRecord("$Error | ForEach-Object { \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
     }
 
     // Runs a script, displays its output as the console would, and keeps every stream.
-    private void Say(string script, string? error = null)
+    private void RunAndRecord(string script, string? error = null)
     {
         ScriptResult result = _session.Run($". {{ {script} }} | ForEach-Object {{ $_ | Out-Default; $_ }}", TimeSpan.FromMinutes(4));
         Assert.True(result.Terminating is null, $"{result.Terminating} {string.Join("; ", result.Errors)}");
@@ -131,10 +131,10 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         bool expectsErrors = error is not null;
         Assert.True(hasErrors == expectsErrors, string.Join("; ", result.Errors));
         Assert.All(result.Errors, e => Assert.StartsWith(error!, e.FullyQualifiedErrorId, StringComparison.Ordinal));
-        _said.AddRange(result.Output.Where(o => o is not null).SelectMany(o => o.BaseObject.GetType().GetProperties()
+        _recorded.AddRange(result.Output.Where(o => o is not null).SelectMany(o => o.BaseObject.GetType().GetProperties()
             .Where(p => p.GetIndexParameters().Length == 0).Select(p => $"{p.Name}={p.GetValue(o.BaseObject)}").Append(o.ToString())));
-        _said.AddRange([.. result.Verbose, .. result.Debug, .. result.Warnings, .. result.Information.Select(i => $"{i.MessageData}")]);
-        _said.AddRange(result.Errors.Select(e => $"{e} {e.Exception} {e.ErrorDetails?.RecommendedAction} {e.TargetObject}"));
-        _said.AddRange(result.Progress.Select(p => $"{p.Activity} {p.StatusDescription} {p.CurrentOperation}"));
+        _recorded.AddRange([.. result.Verbose, .. result.Debug, .. result.Warnings, .. result.Information.Select(i => $"{i.MessageData}")]);
+        _recorded.AddRange(result.Errors.Select(e => $"{e} {e.Exception} {e.ErrorDetails?.RecommendedAction} {e.TargetObject}"));
+        _recorded.AddRange(result.Progress.Select(p => $"{p.Activity} {p.StatusDescription} {p.CurrentOperation}"));
     }
 }

@@ -14,7 +14,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     public void Ctrl_C_returns_while_sshd_authenticates_the_login()
     {
         // Restart sshd, because a reload returns before sshd listens again.
-        using IDisposable slow = Host.Plant("""
+        using IDisposable slow = Host.Inject("""
             printf '#!/bin/sh\nexec sleep 647\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
             printf 'AuthorizedKeysCommand /usr/local/bin/lab-keys\nAuthorizedKeysCommandUser root\nMatch User operator\nAuthorizedKeysFile none\n' > /etc/ssh/sshd_config.d/zz-lab-test.conf
             systemctl restart ssh
@@ -26,7 +26,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     [LabFact]
     public void Ctrl_C_returns_and_stops_sudo_while_sudo_checks_a_password()
     {
-        using IDisposable slow = Host.Plant("""
+        using IDisposable slow = Host.Inject("""
             cp /etc/pam.d/sudo /run/lab-pam-sudo
             printf '#!/bin/sh\nexec sleep 653\n' > /usr/local/bin/lab-auth; chmod 0755 /usr/local/bin/lab-auth
             sed -i '1i auth required pam_exec.so quiet /usr/local/bin/lab-auth' /etc/pam.d/sudo
@@ -65,7 +65,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         Stop(Copy.Replace("$topology", "$other", StringComparison.Ordinal), () => Wait("sleep 667"));
         RequireGone("^sleep 667");
         Assert.Equal("damaged", Host.Root("cat /etc/kubernetes/pki/etcd/server.crt"));
-        RequireNoStage();
+        RequireNoTemporaryFile();
         RequireUnlocked();
     }
 
@@ -94,7 +94,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         // Use another user than the test does, because the test's own connection must stay usable.
         const string Sshd = "-f '^sshd.*operator@notty'";
         Use(new EtcdSshTarget(Host.Address, 22, "operator") { SudoPassword = LabEnvironment.Secure(LabEnvironment.OperatorPassword) });
-        using (new PlantedFault(() => Host.Root($"pkill -CONT {Sshd} || :")))
+        using (new InjectedFault(() => Host.Root($"pkill -CONT {Sshd} || :")))
         {
             Stop(Copy.Replace("$topology", "$other", StringComparison.Ordinal), () =>
             {
@@ -104,7 +104,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         }
         Assert.Equal("damaged", Host.Root("cat /etc/kubernetes/pki/etcd/server.crt"));
         Host.Root("pkill -f '^sleep 671' || :");
-        RequireNoStage();
+        RequireNoTemporaryFile();
     }
 
     [LabFact]
@@ -116,13 +116,13 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         Stop(Copy, () => Wait("sleep 4$"));
 
         // Each rename sleeps, so wait for the temporary directory to disappear before checking that no sleep is left.
-        RequireNoStage();
+        RequireNoTemporaryFile();
         RequireGone("^sleep 4$");
         slow.Dispose();
         Assert.All(Run<EtcdFileCheck>($"$topology | Test-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
     }
 
-    private void RequireNoStage()
+    private void RequireNoTemporaryFile()
     {
         Eventually(() => Host.Root("find /etc/kubernetes /etc/systemd /home -name '.etcdha*'").Length == 0, "a stage is left");
     }
@@ -138,12 +138,12 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
     private static void Eventually(Func<bool> condition, string otherwise, Func<string>? details = null)
         => Assert.True(LabClock.Poll(60, condition, holds => holds), otherwise + "\n" + details?.Invoke());
 
-    private IDisposable Damage(string file = "server.crt") => Host.Plant(
+    private IDisposable Damage(string file = "server.crt") => Host.Inject(
         $"cp -p /etc/kubernetes/pki/etcd/{file} /run/lab-{file}; printf damaged > /etc/kubernetes/pki/etcd/{file}",
         $"cat /run/lab-{file} > /etc/kubernetes/pki/etcd/{file}; rm -f /run/lab-{file}");
 
     // Wraps a program on the host, so that it sleeps first if its arguments match.
-    private IDisposable Slow(string program, string arguments, int seconds) => Host.Plant($$"""
+    private IDisposable Slow(string program, string arguments, int seconds) => Host.Inject($$"""
         cat > /usr/local/sbin/{{program}} <<'END'
         #!/bin/sh
         case $* in {{arguments}}) sleep {{seconds}} ;; esac

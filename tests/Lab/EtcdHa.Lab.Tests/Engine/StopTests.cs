@@ -22,7 +22,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     {
         // The connection that undoes the fault is open already, and does not need the listener.
         const string Signal = "systemctl kill --kill-whom=main ssh --signal";
-        using IDisposable asleep = Host.Plant($"{Signal} STOP", $"{Signal} CONT");
+        using IDisposable asleep = Host.Inject($"{Signal} STOP", $"{Signal} CONT");
         Use(new EtcdSshTarget(Host.Address, 22, "ubuntu"));
 
         Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Host.Root(
@@ -34,7 +34,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     [InlineData(true)]
     public void Ctrl_C_returns_while_a_command_runs_on_the_host_even_if_the_connection_is_dead(bool isDead)
     {
-        using (Host.Plant("""
+        using (Host.Inject("""
             printf '[Service]\nExecStart=\nExecStart=/bin/false\n' > /etc/systemd/system/kubelet.service.d/99-broken.conf
             systemctl daemon-reload; systemctl stop kubelet
             """, """
@@ -69,7 +69,7 @@ public sealed class StopTests(LabCluster cluster) : StopTest(cluster)
     public void Ctrl_C_during_preflight_leaves_no_probe_file_or_listener()
     {
         // Connections between the hosts get no answer, so that the check lasts until it is stopped.
-        using IDisposable closed = Host.Plant(
+        using IDisposable closed = Host.Inject(
             "nft 'add table ip etcdha_test; add chain ip etcdha_test in { type filter hook input priority 0; }; add rule ip etcdha_test in tcp dport 2380 tcp flags & (fin|syn|rst|ack) == syn drop'",
             "nft delete table ip etcdha_test");
         Stop("$topology | Test-EtcdHost -StagingPath $staging", () => Thread.Sleep(1200));

@@ -73,14 +73,14 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
         // The next real run cleans up after an interrupted run. A -WhatIf run must not.
-        using IDisposable interrupted = Hosts[1].Plant(
+        using IDisposable interrupted = Hosts[1].Inject(
             """
             mkdir -p /var/lib/etcdha/runs
             printf 'run|what-if\nowner|ada@elsewhere\npid|1\ncommand|Install-EtcdCluster\nsince|1795000000\nstep|1795000001|place files\n' > /var/lib/etcdha/run
             """,
             "rm -f /var/lib/etcdha/runs/what-if");
-        string here = Here();
-        string[] there = [.. Hosts.Select(There)];
+        string here = WorkstationState();
+        string[] there = [.. Hosts.Select(HostState)];
         string[] processes = [.. Hosts.Select(h => h.Processes())];
 
         foreach ((string name, string command) in Commands)
@@ -93,8 +93,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         // With nothing to do, -WhatIf also writes no lock, journal or file.
         Run("$topology | Install-EtcdCluster -StagingPath $staging -WhatIf").RequireNoErrors();
 
-        Assert.Equal(here, Here());
-        Assert.Equal(there, Hosts.Select(There));
+        Assert.Equal(here, WorkstationState());
+        Assert.Equal(there, Hosts.Select(HostState));
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
 
         string[] warnings = [.. Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").RequireNoErrors().Warnings];
@@ -104,13 +104,13 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
 
     // The staging folders, the files that the commands name, and the home folder. PowerShell writes its startup profile to .cache, so that
     // is left out.
-    private string Here() => WorkstationFiles.Fingerprint(Cluster.Folder) + "\n"
+    private string WorkstationState() => WorkstationFiles.Fingerprint(Cluster.Folder) + "\n"
         + string.Join('\n', WorkstationFiles.Fingerprint(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), mayRead: false)
             .Split('\n').Where(file => !file.Contains("/.cache", StringComparison.Ordinal)));
 
     // The fingerprint, plus locks, journals, temporary files and the folders of the data directory. The running etcd changes the data
     // files.
-    private static string There(LabHost host) => host.Fingerprint() + "\n" + host.Root("""
+    private static string HostState(LabHost host) => host.Fingerprint() + "\n" + host.Root("""
         find /var/lib/etcd -type d -printf '%p %m %u:%g %i\n' | sort
         for state in /var/lib/etcdha /run/etcdha; do
             [ ! -e "$state" ] || find "$state" -printf '%p %y %m %u:%g %T@ %s\n' | sort

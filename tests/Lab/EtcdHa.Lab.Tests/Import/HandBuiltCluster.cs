@@ -90,7 +90,7 @@ internal sealed class HandBuiltCluster
             systemctl daemon-reload; systemctl enable --now etcd-member
             """);
         Parallel.ForEach(Hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -q true; do sleep 0.2; done"));
-        return new PlantedFault(() => Parallel.ForEach(Hosts, host => host.Root(
+        return new InjectedFault(() => Parallel.ForEach(Hosts, host => host.Root(
             "systemctl disable --now etcd-member; rm -rf /etc/etcd /etc/systemd/system/etcd-member.*; systemctl daemon-reload; systemctl start kubelet")));
     }
 

@@ -97,7 +97,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
             done
             sed -i 's,image: .*,image: localhost/mirrored-coreos-etcd:v{{HandBuiltCluster.OldVersion}}_fips.0,' $m
             """);
-        using IDisposable tags = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root(
+        using IDisposable tags = new InjectedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root(
             "for image in $(podman images --format '{{.Repository}}:{{.Tag}}' | grep mirrored); do podman untag $image $image; done")));
 
         using OperatorFolder folder = cluster.Import("");
@@ -112,7 +112,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.ShareCa();
-        using IDisposable files = new PlantedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root("rm -rf /etc/etcd")));
+        using IDisposable files = new InjectedFault(() => Parallel.ForEach(cluster.Hosts, host => host.Root("rm -rf /etc/etcd")));
         cluster.Edit(HandBuiltCluster.OpenSsl + """
             issue etcd/peer /C=CH/O=Example/CN=kubernetes IP:$ip,IP:10.9.9.9,DNS:etcd.example.com /run/ca 90
             mkdir -p /etc/etcd/ssl
@@ -154,7 +154,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m");
-        using IDisposable hardened = cluster.Hosts[0].Plant(
+        using IDisposable hardened = cluster.Hosts[0].Inject(
             "echo 'DisableForwarding yes' > /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl restart ssh",
             "rm /etc/ssh/sshd_config.d/00-lab-test.conf; systemctl restart ssh");
 

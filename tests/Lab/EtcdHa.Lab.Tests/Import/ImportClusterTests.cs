@@ -16,12 +16,12 @@ public sealed class ImportClusterTests(OwnClusters clusters)
     public void A_cluster_whose_kubelets_are_configured_with_flags_is_imported()
         => Import("v1.23.17", KubeadmGuideCluster.Flags, "kubeadm-1.20.2/infra0", "3.4.13-0", "3.4.23-0");
 
-    private void Import(string kubelet, string page, string golden, string image, string tag)
+    private void Import(string kubelet, string kubeletSetup, string golden, string image, string tag)
     {
         string staging = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         Assert.All(hosts, host => host.Root($"/usr/lib/etcdha-lab/era {kubelet}"));
-        KubeadmGuideCluster.Build(hosts, page, golden, (image, tag), staging + "-keys");
+        KubeadmGuideCluster.Build(hosts, kubeletSetup, golden, (image, tag), staging + "-keys");
         string[] before = [.. hosts.Select(h => h.Fingerprint() + h.Processes())];
         using var session = new LabSession();
         session.Set("first", new EtcdSshTarget("ubuntu@" + hosts[1].Address) { IdentityFile = [LabEnvironment.Key], KnownHostsFile = [LabEnvironment.KnownHosts] });

@@ -17,7 +17,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
 
-        Procedure built = Build(hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -KeyAlgorithm {key}");
+        GuideRun built = Build(hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -KeyAlgorithm {key}");
 
         RequireCluster(built, hosts, etcd);
         RequireOnHosts(hosts, built, api, key.StartsWith("RSA", StringComparison.Ordinal) ? "rsaEncryption" : "id-ecPublicKey", probe);
@@ -28,7 +28,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts6();
 
-        Procedure built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256"
+        GuideRun built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256"
             + " -ClientPort 12379 -PeerPort 12380 -MetricsPort 12381 -DataDirectory /srv/etcd/data -CertificatesDirectory /srv/etcd/pki");
 
         RequireCluster(built, hosts, "3.5.16");
@@ -52,7 +52,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
 
-        Procedure built = Build(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256");
+        GuideRun built = Build(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256");
 
         RequireCluster(built, hosts, "3.5.16");
     }
@@ -63,7 +63,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         string staging = clusters.Reset();
-        EtcdTopology all = Procedure.Run(hosts, staging).Topology;
+        EtcdTopology all = GuideRun.Run(hosts, staging).Topology;
         using var session = new LabSession();
         session.Set("staging", staging);
         session.Set("topology", all with { Members = [.. all.Members.Take(3)] });
@@ -82,10 +82,10 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         }
     }
 
-    private Procedure Build(IReadOnlyList<LabHost> hosts, string topology) => Procedure.Run(hosts, clusters.Reset(), topology);
+    private GuideRun Build(IReadOnlyList<LabHost> hosts, string topology) => GuideRun.Run(hosts, clusters.Reset(), topology);
 
     // All members are healthy, in one cluster with one leader, and etcdctl on a host agrees.
-    private static void RequireCluster(Procedure built, IReadOnlyList<LabHost> hosts, string version)
+    private static void RequireCluster(GuideRun built, IReadOnlyList<LabHost> hosts, string version)
     {
         Assert.Equal(hosts.Select(h => h.Name), built.Health.Select(h => h.Member!.Name).Order());
         Assert.All(built.Health, row => Assert.Equal((true, version), (row.Healthy, row.Version)));
@@ -100,7 +100,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     }
 
     // The files match the requested version, and the manifest's probe succeeds.
-    private static void RequireOnHosts(IReadOnlyList<LabHost> hosts, Procedure built, string api, string keyAlgorithm, string manifestLine)
+    private static void RequireOnHosts(IReadOnlyList<LabHost> hosts, GuideRun built, string api, string keyAlgorithm, string manifestLine)
         => Assert.All(hosts, host =>
         {
             Assert.Contains($"kubeadm.k8s.io/{api}\"", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal);

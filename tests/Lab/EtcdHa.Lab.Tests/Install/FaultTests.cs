@@ -33,7 +33,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task A_realistically_slow_kubelet_leaves_the_host_without_etcd_during_a_restart()
     {
-        using IDisposable slow = Faults.KubeletAsInLife(Host);
+        using IDisposable slow = Faults.SlowKubelet(Host);
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string manifest = Host.Root("cat " + Manifest) + "\n";
 

@@ -7,7 +7,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     private const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
     // A fake kubeadm that records its calls and writes a different manifest, as a later Kubernetes version would.
-    private const string Plant = $$"""
+    private const string FakeKubeadm = $$"""
         mkdir -p /run/lab-kubeadm
         cp {{Manifest}} /run/lab-kubeadm/before.yaml
         sed 's/--snapshot-count=10000/--snapshot-count=9999/' {{Manifest}} > /run/lab-kubeadm/etcd.yaml
@@ -45,7 +45,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void The_Kubeadm_generator_writes_the_manifest_on_the_host_and_the_member_is_healthy_afterwards()
     {
-        using (Host.Plant(Plant, Undo))
+        using (Host.Inject(FakeKubeadm, Undo))
         {
             // The cluster has been bootstrapped, so the manifest says existing whatever kubeadm wrote.
             string hash = Host.Root("sed s/cluster-state=new/cluster-state=existing/ /run/lab-kubeadm/etcd.yaml | sha256sum")[..64];
@@ -71,7 +71,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Kubeadm_on_a_host_reports_the_image_of_a_Kubernetes_version_that_the_module_does_not_know()
     {
-        using (Host.Plant(Plant, Undo))
+        using (Host.Inject(FakeKubeadm, Undo))
         {
             EtcdImageReference image = Run<EtcdImageReference>(
                 $"Get-EtcdImage -From @{{ HostName = '{Host.Name}'; ConfigFile = '{LabEnvironment.SshConfig}' }} -KubernetesVersion v1.99.0").Single();
@@ -83,7 +83,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_kubeadm_failure_is_an_error_that_includes_its_output()
     {
-        using (Host.Plant($"{Plant}\nprintf '#!/bin/sh\\n[ \"$1\" = version ] && exec echo v1.33.13\\necho the planted fault >&2; exit 2\\n' > /usr/local/bin/kubeadm", Undo))
+        using (Host.Inject($"{FakeKubeadm}\nprintf '#!/bin/sh\\n[ \"$1\" = version ] && exec echo v1.33.13\\necho the planted fault >&2; exit 2\\n' > /usr/local/bin/kubeadm", Undo))
         {
             string before = Host.Fingerprint();
             Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging -Generator Kubeadm -Member infra0"));

@@ -18,7 +18,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Fault26_A_kubelet_that_keeps_exiting_is_an_error_with_its_journal_and_etcd_keeps_running()
     {
-        using (Host.Plant($"""
+        using (Host.Inject($"""
             printf '[Service]\nExecStart=\nExecStart=/bin/sh -c "echo the planted fault >&2; exit 3"\n' > {DropIns}/99-broken.conf
             systemctl daemon-reload
             systemctl stop kubelet
@@ -38,7 +38,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_later_drop_in_that_overrides_the_EtcdHa_drop_in_is_an_error()
     {
-        using (Host.Plant($"""
+        using (Host.Inject($"""
             printf '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --pod-manifest-path=/etc/kubernetes/manifests\n' > {DropIns}/99-broken.conf
             systemctl daemon-reload
             systemctl restart kubelet

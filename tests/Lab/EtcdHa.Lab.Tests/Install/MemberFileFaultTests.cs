@@ -11,13 +11,13 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     // Saves the files first, and restores them on disposal. The directories are kept, because the running etcd has them mounted.
-    private IDisposable Plant(string script)
-        => Host.Plant($"cp -a {Pki} /run/lab-saved-pki\n{script}", $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
+    private IDisposable Inject(string script)
+        => Host.Inject($"cp -a {Pki} /run/lab-saved-pki\n{script}", $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
 
     [LabFact]
     public void Every_file_fault_is_reported_blocks_the_manifest_and_is_repaired_by_one_copy()
     {
-        using IDisposable fault = Plant($"""
+        using IDisposable fault = Inject($"""
             cd {Pki}/etcd
             chmod 0644 server.key
             chown ubuntu peer.key
@@ -25,7 +25,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
             rm ../apiserver-etcd-client.crt ../apiserver-etcd-client.key
             chmod 0777 .
             """);
-        RequireNamedRefusedAndMended(
+        RequireReportedRefusedAndRepaired(
             ("etcd/server.key", "0644.*0600"),
             ("etcd/peer.key", "ubuntu:root.*root:root"),
             ("etcd/healthcheck-client.key", "does not match"),
@@ -37,36 +37,36 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Fault10_The_key_of_another_member_is_reported_and_repaired()
     {
-        using IDisposable fault = Plant("");
+        using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/server.key", File.ReadAllText(Staged(Hosts[2], "etcd/server.key")));
-        RequireNamedRefusedAndMended(("etcd/server.key", "does not match"));
+        RequireReportedRefusedAndRepaired(("etcd/server.key", "does not match"));
     }
 
     [LabFact]
     public void Fault10_The_certificate_of_another_member_is_reported_and_repaired()
     {
-        using IDisposable fault = Plant("");
+        using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/server.crt", File.ReadAllText(Staged(Hosts[2], "etcd/server.crt")));
         Host.Write($"{Pki}/etcd/server.key", File.ReadAllText(Staged(Hosts[2], "etcd/server.key")));
-        RequireNamedRefusedAndMended(("etcd/server.crt", Host.Address));
+        RequireReportedRefusedAndRepaired(("etcd/server.crt", Host.Address));
     }
 
     [LabFact]
     public void Fault12_An_expired_certificate_is_reported_and_repaired()
     {
-        using IDisposable fault = Plant("");
+        using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/server.crt", Reissued.By(Cluster.Staging, Staged(Host, "etcd/server"), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1)));
-        RequireNamedRefusedAndMended(("etcd/server.crt", "expired"));
+        RequireReportedRefusedAndRepaired(("etcd/server.crt", "expired"));
     }
 
     [LabFact]
     public void Fault14_A_certificate_from_another_CA_is_reported_and_repaired()
     {
         string foreign = ForeignStaging();
-        using IDisposable fault = Plant("");
+        using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/peer.crt", File.ReadAllText(Path.Combine(foreign, Host.Name, "pki/etcd/peer.crt")));
         Host.Write($"{Pki}/etcd/peer.key", File.ReadAllText(Path.Combine(foreign, Host.Name, "pki/etcd/peer.key")));
-        RequireNamedRefusedAndMended(("etcd/peer.crt", "CA"));
+        RequireReportedRefusedAndRepaired(("etcd/peer.crt", "CA"));
     }
 
     [LabTheory]
@@ -74,7 +74,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("etcd/server.key.bak", "unexpected file")]
     public void An_unexpected_file_is_reported(string path, string finding)
     {
-        using IDisposable fault = Plant($"cp {Pki}/etcd/server.key {Pki}/{path}");
+        using IDisposable fault = Inject($"cp {Pki}/etcd/server.key {Pki}/{path}");
 
         EtcdFileCheck wrong = Assert.Single(Run<EtcdFileCheck>(Check), c => !c.Passed);
 
@@ -95,7 +95,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     public void Fault14_A_host_with_another_CA_is_refused_without_ReplaceCa_and_the_other_hosts_continue()
     {
         string foreign = File.ReadAllText(Path.Combine(ForeignStaging(), "pki/etcd/ca.crt"));
-        using IDisposable fault = Plant("");
+        using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/ca.crt", foreign);
         string before = Host.Fingerprint();
 
@@ -110,7 +110,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));
     }
 
-    private void RequireNamedRefusedAndMended(params (string Path, string Pattern)[] faults)
+    private void RequireReportedRefusedAndRepaired(params (string Path, string Pattern)[] faults)
     {
         string manifest = Host.Root("stat -c '%i %Y %s' /etc/kubernetes/manifests/etcd.yaml");
         EtcdFileCheck[] wrong = [.. Run<EtcdFileCheck>(Check).Where(c => !c.Passed)];

@@ -37,10 +37,10 @@ public sealed class OldGuideTests(OwnClusters clusters)
         Assert.Equal(hosts.Count + 1, lines.Count);
         Assert.All(hosts, host => Assert.Single(lines, l => l.EndsWith($" is healthy: got healthy result from https://{host.Address}:2379", StringComparison.Ordinal)));
         Assert.Equal("cluster is healthy", lines[^1]);
-        Assert.All(hosts, RequireAsOnThePage);
+        Assert.All(hosts, RequireAsInTheGuide);
     }
 
-    private static void RequireAsOnThePage(LabHost host)
+    private static void RequireAsInTheGuide(LabHost host)
     {
         string command = host.Root("tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline");
         Assert.EndsWith(

@@ -9,7 +9,7 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
     {
         LabHost off = Hosts[2];
         LabEnvironment.Lab("off", off.Name);
-        using (new PlantedFault(() => LabEnvironment.Lab("on", off.Name)))
+        using (new InjectedFault(() => LabEnvironment.Lab("on", off.Name)))
         {
             // If that host was the leader, the others need an election first.
             IReadOnlyList<EtcdEndpointHealth> rows = Eventually(
@@ -22,7 +22,7 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
             Assert.Null(down.Version);
             Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeout 3"));
 
-            Session.Set("impatient", Cluster.Topology.GivingUpOn(off));
+            Session.Set("impatient", Cluster.Topology.WithShortConnectTimeout(off));
             EtcdEndpointHealth throughSsh = Assert.Single(
                 Run<EtcdEndpointHealth>("$impatient | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh"), r => !r.Healthy);
             Assert.Equal(off.Name, throughSsh.Member!.Name);
@@ -64,13 +64,13 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -printf '%p %m %u:%g ' -exec sh -c 'sed s/existing/new/ "$1" | sha256sum' - {} \; | sort
         """);
 
-    private static T Eventually<T>(Func<T> facts, Func<T, bool> isThere)
+    private static T Eventually<T>(Func<T> query, Func<T, bool> isAccepted)
     {
-        T found = facts();
-        for (int i = 0; i < 20 && !isThere(found); i++)
+        T found = query();
+        for (int i = 0; i < 20 && !isAccepted(found); i++)
         {
             Thread.Sleep(500);
-            found = facts();
+            found = query();
         }
 
         return found;

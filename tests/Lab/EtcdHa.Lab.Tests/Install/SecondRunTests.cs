@@ -11,11 +11,11 @@ public sealed class SecondRunTests(LabCluster cluster) : LabTest(cluster)
         string[] processes = [.. Hosts.Select(h => h.Processes())];
         string staging = WorkstationFiles.Fingerprint(Cluster.Staging);
 
-        Procedure second = Procedure.Run(Hosts, Cluster.Staging);
+        GuideRun second = GuideRun.Run(Hosts, Cluster.Staging);
 
         Assert.All(
             second.Kubelets.Select(r => r.Status).Concat(second.Configs.Select(r => r.Status)).Concat(second.Certificates.Select(r => r.Status))
-                .Concat(second.Files.Select(r => r.Status)).Concat(second.Pods.Select(r => r.Status)).Append(second.Authority.Status),
+                .Concat(second.Files.Select(r => r.Status)).Concat(second.Pods.Select(r => r.Status)).Append(second.Ca.Status),
             status => Assert.Equal(EtcdChange.Unchanged, status));
         Assert.All(second.Checks, c => Assert.True(c.Passed));
         Assert.All(second.Health, h => Assert.True(h.Healthy, h.Error));

@@ -52,7 +52,7 @@ internal static class ApiServer
     /// <summary>
     /// Starts the API server with the given <c>--etcd-servers</c>, and waits until it is ready. Disposing the result removes it.
     /// </summary>
-    public static IDisposable Run(LabHost host, string servers, string? image = null) => host.Plant(
+    public static IDisposable Run(LabHost host, string servers, string? image = null) => host.Inject(
         $"""
         put() {"{"} cat > "$1"; chmod 755 "$1"; {"}"}
         put /usr/local/bin/kube-apiserver <<'END'

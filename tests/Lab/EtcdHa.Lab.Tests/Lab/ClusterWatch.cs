@@ -11,9 +11,9 @@ internal sealed class ClusterWatch : IAsyncDisposable
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
     // Longer than an election, so that losing the leader does not mark the others unhealthy. A refused or closed connection counts at once.
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WriteDeadline = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BaselineTime = TimeSpan.FromSeconds(5);
 
     // A write has failed when every endpoint was tried twice without success.
     private const int WriteRounds = 2;
@@ -23,7 +23,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     private readonly WatchedEndpoint[] _readers;
     private readonly WatchedEndpoint[] _writers;
     private readonly WatchLog _log;
-    private Task _looking = Task.CompletedTask;
+    private Task _checking = Task.CompletedTask;
     private int _turn;
 
     private ClusterWatch(IReadOnlyList<LabHost> hosts, string staging)
@@ -39,20 +39,20 @@ internal sealed class ClusterWatch : IAsyncDisposable
     /// </summary>
     public static async Task<ClusterWatch> StartAsync(IReadOnlyList<LabHost> hosts, string staging)
     {
-        var observer = new ClusterWatch(hosts, staging);
-        Func<Task>[] allFacts = [.. observer._readers.Select(r => (Func<Task>)(() => observer.ReadAsync(r))), observer.WriteAsync, observer.CountAsync];
-        await Task.WhenAll(allFacts.Select(facts => Task.Run(facts))).ConfigureAwait(false);
-        observer._log.Begin();
-        observer._looking = Task.WhenAll(allFacts.Select(facts => Task.Run(() => observer.RepeatAsync(facts))));
-        return observer;
+        var watch = new ClusterWatch(hosts, staging);
+        Func<Task>[] checks = [.. watch._readers.Select(r => (Func<Task>)(() => watch.ReadAsync(r))), watch.WriteAsync, watch.CountAsync];
+        await Task.WhenAll(checks.Select(check => Task.Run(check))).ConfigureAwait(false);
+        watch._log.Begin();
+        watch._checking = Task.WhenAll(checks.Select(check => Task.Run(() => watch.RepeatAsync(check))));
+        return watch;
     }
 
     /// <summary>Measures writes on the undisturbed cluster, as a baseline for the report.</summary>
-    public async Task CalmAsync()
+    public async Task MeasureBaselineAsync()
     {
         _log.Begin();
-        await Task.Delay(CalmTime).ConfigureAwait(false);
-        _log.Begin(wasCalm: true);
+        await Task.Delay(BaselineTime).ConfigureAwait(false);
+        _log.Begin(keepsBaseline: true);
     }
 
     public async Task UntilAsync(Func<WatchReport, bool> isSeen)
@@ -75,7 +75,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _looking.ConfigureAwait(false);
+        await _checking.ConfigureAwait(false);
         foreach (WatchedEndpoint writer in _writers)
         {
             string? error = await writer.DeleteAsync(WriteDeadline, CancellationToken.None).ConfigureAwait(false);
@@ -93,12 +93,12 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(Func<Task> facts)
+    private async Task RepeatAsync(Func<Task> check)
     {
         using var timer = new PeriodicTimer(Period);
         while (!_stop.IsCancellationRequested)
         {
-            await facts().ConfigureAwait(false);
+            await check().ConfigureAwait(false);
             Task next = timer.WaitForNextTickAsync(_stop.Token).AsTask();
             await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -106,7 +106,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
 
     private async Task ReadAsync(WatchedEndpoint endpoint)
     {
-        string? error = await endpoint.ReadAsync(ReadPatience, _stop.Token).ConfigureAwait(false);
+        string? error = await endpoint.ReadAsync(ReadTimeout, _stop.Token).ConfigureAwait(false);
         if (!_stop.IsCancellationRequested)
         {
             _log.Answered(endpoint.Host.Name, error);

@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <summary>Runs the etcdctl of etcd's image. The certificates have the same paths in the container as on the host.</summary>
 internal static class Etcdctl
 {
-    private static readonly TimeSpan ReconfigurationPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReconfigurationTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs a command such as <c>member list</c> in the member's container, and returns its output.</summary>
     public static string Run(LabHost host, EtcdTopology topology, string endpoint, string command)
@@ -29,7 +29,7 @@ internal static class Etcdctl
             {
                 return Run(host, topology, $"https://{host.Address}:2379", $"member add {name} --learner --peer-urls={peerUrl}").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
             }
-            catch (InvalidOperationException error) when (error.Message.Contains("unhealthy cluster", StringComparison.Ordinal) && Stopwatch.GetElapsedTime(start) < ReconfigurationPatience)
+            catch (InvalidOperationException error) when (error.Message.Contains("unhealthy cluster", StringComparison.Ordinal) && Stopwatch.GetElapsedTime(start) < ReconfigurationTimeout)
             {
                 Thread.Sleep(500);
             }

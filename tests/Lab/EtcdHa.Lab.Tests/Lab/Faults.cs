@@ -7,14 +7,14 @@ internal static class Faults
     public static IDisposable Unplugged(LabHost host)
     {
         Cable(host, "down");
-        return new PlantedFault(() => Cable(host, "up"));
+        return new InjectedFault(() => Cable(host, "up"));
     }
 
     /// <summary>Connections from this machine to the host fail immediately with "No route to host", instead of after a timeout.</summary>
     public static IDisposable WithoutRoute(LabHost host)
     {
         Route("add");
-        return new PlantedFault(() => Route("delete"));
+        return new InjectedFault(() => Route("delete"));
 
         void Route(string verb)
             => LocalProgram.Run("ip", ["route", verb, "unreachable", host.Address], null, TimeSpan.FromSeconds(10)).RequireSuccess();
@@ -33,7 +33,7 @@ internal static class Faults
             Firewall.DropBetweenHosts($"ip daddr {host.Address} tcp dport {{ 2379, 2380 }}"),
             Firewall.DropBetweenHosts($"ip saddr {host.Address} tcp dport {{ 2379, 2380 }}"),
         ];
-        return new PlantedFault(() =>
+        return new InjectedFault(() =>
         {
             foreach (IDisposable rule in closed)
             {
@@ -43,18 +43,18 @@ internal static class Faults
     }
 
     /// <summary>Stops the kubelet. etcd keeps running.</summary>
-    public static IDisposable StoppedKubelet(LabHost host) => host.Plant("systemctl stop kubelet", "systemctl start kubelet");
+    public static IDisposable StoppedKubelet(LabHost host) => host.Inject("systemctl stop kubelet", "systemctl start kubelet");
 
     /// <summary>Makes the kubelet as slow as a real one: 16 s from the old etcd to the new one.</summary>
-    public static IDisposable KubeletAsInLife(LabHost host)
-        => host.Plant("echo KUBELET_PACE=real > /etc/default/kubelet-standin", "rm -f /etc/default/kubelet-standin");
+    public static IDisposable SlowKubelet(LabHost host)
+        => host.Inject("echo KUBELET_PACE=real > /etc/default/kubelet-standin", "rm -f /etc/default/kubelet-standin");
 
     /// <summary>No program can be run from the folder, as on a host whose /var is mounted noexec.</summary>
-    public static IDisposable MountNoExec(LabHost host, string folder) => host.Plant(
+    public static IDisposable MountNoExec(LabHost host, string folder) => host.Inject(
         $"mkdir -p {folder}; mount --bind {folder} {folder}; mount -o remount,bind,noexec {folder}", $"umount --lazy {folder}");
 
     /// <summary>Starts a second etcd with its own ports and data. The image tag is one such as 3.5.16-0.</summary>
-    public static IDisposable SecondEtcd(LabHost host, string imageTag) => host.Plant(
+    public static IDisposable SecondEtcd(LabHost host, string imageTag) => host.Inject(
         $"""
         podman run -d --name second-etcd --network host registry.k8s.io/etcd:{imageTag} etcd --name second --data-dir /tmp/second \
             --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 --listen-peer-urls http://127.0.0.1:9380 >/dev/null
@@ -65,7 +65,7 @@ internal static class Faults
     public static IDisposable Client(LabHost from, LabHost to)
     {
         const string Pair = "/etc/kubernetes/pki/etcd/healthcheck-client";
-        return from.Plant(
+        return from.Inject(
             $"""
             systemd-run --unit=other-client sh -c 'sleep 900 | openssl s_client -quiet -connect {to.Address}:2379 -cert {Pair}.crt -key {Pair}.key'
             for try in $(seq 50); do if grep -q ':094B 01 ' /proc/net/tcp; then exit 0; fi; sleep 0.1; done

@@ -14,7 +14,7 @@ internal sealed class KubernetesClient : IAsyncDisposable
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
 
     private readonly IReadOnlyList<LabHost> _servers;
-    private readonly X509Certificate2 _authority;
+    private readonly X509Certificate2 _ca;
     private readonly X509Certificate2 _identity;
     private readonly HttpClient _http;
     private readonly CancellationTokenSource _stop = new();
@@ -29,7 +29,7 @@ internal sealed class KubernetesClient : IAsyncDisposable
         string[] kubeconfig = servers[0].Root("cat /etc/kubernetes/admin.conf").Split('\n', StringSplitOptions.TrimEntries);
         string Pem(string field) => Encoding.ASCII.GetString(Convert.FromBase64String(
             kubeconfig.Single(line => line.StartsWith(field + "-data: ", StringComparison.Ordinal)).Split(' ')[1]));
-        _authority = X509Certificate2.CreateFromPem(Pem("certificate-authority"));
+        _ca = X509Certificate2.CreateFromPem(Pem("certificate-authority"));
         _identity = X509Certificate2.CreateFromPem(Pem("client-certificate"), Pem("client-key"));
         _http = new HttpClient(new SocketsHttpHandler
         {
@@ -43,7 +43,7 @@ internal sealed class KubernetesClient : IAsyncDisposable
                 CertificateChainPolicy = new X509ChainPolicy
                 {
                     TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    CustomTrustStore = { _authority },
+                    CustomTrustStore = { _ca },
                     RevocationMode = X509RevocationMode.NoCheck,
                 },
             },
@@ -96,7 +96,7 @@ internal sealed class KubernetesClient : IAsyncDisposable
         await _writing;
         _http.Dispose();
         _identity.Dispose();
-        _authority.Dispose();
+        _ca.Dispose();
         _turn.Dispose();
         _stop.Dispose();
     }

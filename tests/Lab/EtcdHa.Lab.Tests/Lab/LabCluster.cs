@@ -15,7 +15,7 @@ public sealed class SharedCluster : ICollectionFixture<LabCluster>;
 public sealed class LabCluster : IDisposable
 {
     private readonly DirectoryInfo? _folder;
-    private readonly Procedure? _built;
+    private readonly GuideRun? _built;
 
     public LabCluster()
     {
@@ -29,7 +29,7 @@ public sealed class LabCluster : IDisposable
         _folder = Directory.CreateTempSubdirectory("etcdha-lab-");
         try
         {
-            _built = Procedure.Run(Hosts, Staging);
+            _built = GuideRun.Run(Hosts, Staging);
         }
         catch
         {
@@ -42,7 +42,7 @@ public sealed class LabCluster : IDisposable
     internal IReadOnlyList<LabHost> Hosts { get; } = [];
 
     /// <summary>The results of the first build.</summary>
-    internal Procedure Built => _built ?? throw new InvalidOperationException("There is no lab.");
+    internal GuideRun Built => _built ?? throw new InvalidOperationException("There is no lab.");
 
     internal EtcdTopology Topology => Built.Topology;
 

@@ -64,7 +64,7 @@ internal sealed record LabHost(string Name, string Address)
     /// <summary>Writes a file as root, with mode 0600 for a key and 0644 otherwise.</summary>
     public void Write(string path, string content)
     {
-        PlantedFault.WasAnyUndone = true;
+        InjectedFault.WasAnyUndone = true;
         Root($"base64 -d > '{path}' <<'END'\n{Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(content))}\nEND\n"
             + $"chmod {(path.EndsWith(".key", StringComparison.Ordinal) ? "0600" : "0644")} '{path}'");
     }
@@ -77,9 +77,9 @@ internal sealed record LabHost(string Name, string Address)
         """);
 
     /// <summary>Injects a fault with a script. Disposing the result runs the undo script.</summary>
-    public IDisposable Plant(string script, string undo)
+    public IDisposable Inject(string script, string undo)
     {
-        var fault = new PlantedFault(() => Root(undo));
+        var fault = new InjectedFault(() => Root(undo));
         try
         {
             Root(script);
@@ -96,7 +96,7 @@ internal sealed record LabHost(string Name, string Address)
 }
 
 /// <summary>An injected fault. Disposing it undoes the fault.</summary>
-internal sealed class PlantedFault(Action undo) : IDisposable
+internal sealed class InjectedFault(Action undo) : IDisposable
 {
     /// <summary>True after a fault was undone, which may restart etcd a moment later.</summary>
     public static bool WasAnyUndone { get; set; }

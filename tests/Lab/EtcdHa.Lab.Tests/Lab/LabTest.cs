@@ -14,10 +14,10 @@ public abstract class LabTest : IDisposable
         Cluster = cluster;
 
         // The kubelet needs a moment to notice a file that the previous test restored.
-        if (PlantedFault.WasAnyUndone)
+        if (InjectedFault.WasAnyUndone)
         {
             Parallel.ForEach(cluster.Hosts, host => host.Settle());
-            PlantedFault.WasAnyUndone = false;
+            InjectedFault.WasAnyUndone = false;
         }
 
         _session.Set("topology", cluster.Topology);

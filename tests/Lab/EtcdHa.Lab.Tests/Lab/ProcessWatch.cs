@@ -3,7 +3,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <summary>Records the arguments and environment of every process on a host, until it is disposed.</summary>
 internal sealed class ProcessWatch(LabHost host) : IDisposable
 {
-    private readonly IDisposable _watch = host.Plant("""
+    private readonly IDisposable _watch = host.Inject("""
         : > /run/lab-processes
         systemd-run --quiet --collect --unit lab-watch sh -c '
             i=0

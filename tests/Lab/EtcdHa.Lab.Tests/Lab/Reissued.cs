@@ -11,8 +11,8 @@ internal static class Reissued
     /// </summary>
     public static string By(string staging, string leaf, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
-        string authority = Path.Combine(staging, "pki/etcd/ca");
-        using var ca = X509Certificate2.CreateFromPemFile(authority + ".crt", authority + ".key");
+        string caPath = Path.Combine(staging, "pki/etcd/ca");
+        using var ca = X509Certificate2.CreateFromPemFile(caPath + ".crt", caPath + ".key");
         using var old = X509Certificate2.CreateFromPemFile(leaf + ".crt", leaf + ".key");
         using ECDsa key = old.GetECDsaPrivateKey()!;
         using ECDsa signer = ca.GetECDsaPrivateKey()!;

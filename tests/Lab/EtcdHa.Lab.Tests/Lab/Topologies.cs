@@ -5,7 +5,7 @@ internal static class Topologies
 {
     /// <summary>Shortens the SSH connect timeout of hosts that the test makes unreachable. The other hosts keep the default, because a
     /// login can take seconds on a busy machine.</summary>
-    public static EtcdTopology GivingUpOn(this EtcdTopology topology, params LabHost[] hosts) => topology with
+    public static EtcdTopology WithShortConnectTimeout(this EtcdTopology topology, params LabHost[] hosts) => topology with
     {
         Members =
         [

@@ -11,17 +11,17 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <param name="FailedWrites">Writes that no endpoint accepted.</param>
 /// <param name="WorstGap">The longest time without a successful write.</param>
 /// <param name="WorstWrite">The slowest write, including its retries.</param>
-/// <param name="CalmWrite">The slowest write of the baseline; null if no baseline was measured.</param>
+/// <param name="BaselineWrite">The slowest write of the baseline; null if no baseline was measured.</param>
 /// <param name="Timeline">A line for each change, for the message of a failed test.</param>
 internal sealed record WatchReport(
-    int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap, TimeSpan WorstWrite, TimeSpan? CalmWrite,
+    int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap, TimeSpan WorstWrite, TimeSpan? BaselineWrite,
     IReadOnlyList<string> Timeline)
 {
-    private string Calm => CalmWrite is { } write ? string.Create(CultureInfo.InvariantCulture, $", {write.TotalSeconds:f3} s before") : "";
+    private string Baseline => BaselineWrite is { } write ? string.Create(CultureInfo.InvariantCulture, $", {write.TotalSeconds:f3} s before") : "";
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; {Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; the longest took {WorstWrite.TotalSeconds:f3} s{Calm}\n{string.Join('\n', Timeline)}");
+        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; {Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; the longest took {WorstWrite.TotalSeconds:f3} s{Baseline}\n{string.Join('\n', Timeline)}");
 }
 
 /// <summary>Keeps the worst values that a watch observed, and a timeline of changes.</summary>
@@ -45,19 +45,19 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
     private int _failedWrites;
     private TimeSpan _worstGap;
     private TimeSpan _worstWrite;
-    private TimeSpan? _calmWrite;
+    private TimeSpan? _baselineWrite;
 
     private int Healthy => _errors.Values.Count(error => error is null);
 
-    /// <summary>Resets the statistics. With <paramref name="wasCalm"/>, the slowest write so far is kept as the baseline.</summary>
-    public void Begin(bool wasCalm = false)
+    /// <summary>Resets the statistics. With <paramref name="keepsBaseline"/>, the slowest write so far is kept as the baseline.</summary>
+    public void Begin(bool keepsBaseline = false)
     {
         lock (_lock)
         {
             _lines.Clear();
             _begin = Stopwatch.GetTimestamp();
             _written = _begin;
-            _calmWrite = wasCalm ? _worstWrite : null;
+            _baselineWrite = keepsBaseline ? _worstWrite : null;
             _writes = 0;
             _failedWrites = 0;
             _worstGap = TimeSpan.Zero;
@@ -65,10 +65,10 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
             _minHealthy = Healthy;
             _minProcesses = _processes?.Values.Sum();
             _mostOnOneHost = _processes?.Values.Max();
-            Say($"{Healthy} healthy; etcd processes: {Text(_processes)}");
+            AddLine($"{Healthy} healthy; etcd processes: {Text(_processes)}");
             foreach ((string host, string? error) in _errors.Where(e => e.Value is not null))
             {
-                Say($"{host}: {error}");
+                AddLine($"{host}: {error}");
             }
         }
     }
@@ -93,7 +93,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
             if (isHealthy != wasHealthy)
             {
                 _minHealthy = Math.Min(_minHealthy, Healthy);
-                Say($"{Healthy} healthy; {host}: {error ?? "answers"}");
+                AddLine($"{Healthy} healthy; {host}: {error ?? "answers"}");
             }
         }
     }
@@ -107,7 +107,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
                 _processes = processes;
                 _minProcesses = Math.Min(_minProcesses ?? int.MaxValue, processes.Values.Sum());
                 _mostOnOneHost = Math.Max(_mostOnOneHost ?? 0, processes.Values.Max());
-                Say($"etcd processes: {Text(processes)}");
+                AddLine($"etcd processes: {Text(processes)}");
             }
         }
     }
@@ -120,7 +120,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
             TimeSpan gap = Stopwatch.GetElapsedTime(_written);
             if (took > LongWrite)
             {
-                Say(string.Create(CultureInfo.InvariantCulture, $"a write took {took.TotalSeconds:f3} s; {string.Join("; ", errors)}"));
+                AddLine(string.Create(CultureInfo.InvariantCulture, $"a write took {took.TotalSeconds:f3} s; {string.Join("; ", errors)}"));
             }
 
             _worstGap = gap > _worstGap ? gap : _worstGap;
@@ -135,7 +135,7 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         lock (_lock)
         {
             _failedWrites++;
-            Say("write failed: " + errors);
+            AddLine("write failed: " + errors);
         }
     }
 
@@ -144,14 +144,14 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         lock (_lock)
         {
             TimeSpan gap = Stopwatch.GetElapsedTime(_written);
-            return new WatchReport(_minHealthy, _minProcesses, _mostOnOneHost, _writes, _failedWrites, gap > _worstGap ? gap : _worstGap, _worstWrite, _calmWrite, [.. _lines]);
+            return new WatchReport(_minHealthy, _minProcesses, _mostOnOneHost, _writes, _failedWrites, gap > _worstGap ? gap : _worstGap, _worstWrite, _baselineWrite, [.. _lines]);
         }
     }
 
     private static string Text(IReadOnlyDictionary<string, int>? processes)
         => processes is null ? "not to be seen" : string.Join(", ", processes.Select(p => $"{p.Key} {p.Value}"));
 
-    private void Say(string what)
+    private void AddLine(string what)
     {
         if (_lines.Count < MaximumLines)
         {

@@ -25,10 +25,10 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
     public LabHost Host => host;
 
     /// <summary>A linearizable read that waits out an election. Returns the error, or null on success.</summary>
-    public async Task<string?> ReadAsync(TimeSpan patience, CancellationToken cancellation)
+    public async Task<string?> ReadAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         while (true)
         {
             string? error = await CallAsync("Range", Range, limit.Token).ConfigureAwait(false);

@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>Database maintenance of a running cluster under continuous writes.</summary>
 public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     [LabFact]
     public async Task Online_and_offline_defragmentation_fail_no_write()
@@ -13,10 +13,10 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", Patience));
+        EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", ScriptTimeout));
         string before = Hosts[1].Processes();
         using IDisposable noexec = Faults.MountNoExec(Hosts[1], "/var/lib/etcdha");
-        EtcdDefragmentation offline = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", Patience));
+        EtcdDefragmentation offline = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", ScriptTimeout));
 
         Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));

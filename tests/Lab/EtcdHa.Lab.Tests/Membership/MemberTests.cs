@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>Lists, stops and starts members, and removes a member that is not in the topology.</summary>
 public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     [LabFact]
     public async Task Fault20_A_learner_that_never_starts_is_shown_and_removed_by_its_ID_and_no_write_fails()
@@ -72,15 +72,15 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_member_in_the_crash_back_off_is_started_without_waiting_for_the_kubelet()
     {
-        const string Plant = "cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid)";
-        const string Crash = $"{Plant}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";
+        const string RaiseBackOff = "cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid)";
+        const string Crash = $"{RaiseBackOff}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";
         LabHost host = Hosts[2];
 
-        foreach ((string fault, string command) in new[] { (Plant, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster"), (Crash, "Install-EtcdStaticPod") })
+        foreach ((string fault, string command) in new[] { (RaiseBackOff, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster"), (Crash, "Install-EtcdStaticPod") })
         {
             host.Root(fault);
 
-            Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+            Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
 
             RequireHealthy();
 
@@ -92,8 +92,8 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
     private IReadOnlyList<EtcdMemberStatus> Members() => Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging");
 
-    private EtcdMemberStatus Single(string command) => Assert.Single(Run<EtcdMemberStatus>($"$topology | {command} -StagingPath $staging", Patience));
+    private EtcdMemberStatus Single(string command) => Assert.Single(Run<EtcdMemberStatus>($"$topology | {command} -StagingPath $staging", ScriptTimeout));
 
     private string Refusal(string command)
-        => Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
+        => Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 }

@@ -9,7 +9,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 {
     private const string KubeletPid = "$(systemctl show -p MainPID --value kubelet)";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     [LabFact]
     public async Task A_member_that_was_stopped_for_its_removal_is_started_again_when_another_member_fails()
@@ -43,7 +43,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         using IDisposable suspended = SuspendKubelet(hosts[2]);
 
-        session.Run("$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience);
+        session.Run("$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
         Assert.DoesNotContain("infra2", Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
     }
@@ -78,7 +78,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         // Nothing is left to do, so an install restarts no member.
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-        EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors().As<EtcdOperation>().Single();
+        EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors().As<EtcdOperation>().Single();
         Assert.DoesNotContain(run.Phases, phase => phase.Id == "update-members");
     }
 
@@ -130,7 +130,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
         string id = Id(session, "infra1");
 
-        using IDisposable second = hosts[1].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
+        using IDisposable second = hosts[1].Inject($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
         using (Firewall.DropBetweenHosts($"ip saddr {hosts[2].Address} ip daddr {Address} tcp dport 2380"))
         {
             Assert.Equal("PreflightFailed", Refusal(session, $"Set-EtcdMember -Member infra1 -Address {Address}"));
@@ -193,7 +193,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         session.Set("new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
 
-        ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", Patience);
+        ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", ScriptTimeout);
 
         Assert.NotEmpty(failed.Errors);
         Assert.Contains(failed.Warnings, w => w.Contains("never started and was removed", StringComparison.Ordinal));
@@ -212,7 +212,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts, out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         string id = Id(session, "infra2");
-        session.Run("$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        session.Run("$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + id);
         Etcdctl.AddMember(hosts[0], topology, "infra2", $"https://{hosts[2].Address}:2380");
@@ -259,7 +259,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out _);
         string before = hosts[1].Processes();
-        IDisposable Hang(LabHost host) => host.Plant("""
+        IDisposable Hang(LabHost host) => host.Inject("""
             systemd-run --quiet --collect --unit=lab-hang sh -c 'for i in $(seq 300); do
                 if curl -s 127.0.0.1:2381/metrics | grep -q "^etcd_server_is_leader 1"; then
                     pkill -STOP -x etcd; sleep 2.5; pkill -CONT -x etcd
@@ -272,7 +272,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         }
 
         Assert.Equal(before, hosts[1].Processes());
-        session.Run("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        session.Run("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
     }
 
     [LabFact]
@@ -283,7 +283,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdDataComparison[] rows =
-            [.. session.Run("1..40 | ForEach-Object { ($topology | Get-EtcdMember -StagingPath $staging).Comparison }", Patience).As<EtcdDataComparison>()];
+            [.. session.Run("1..40 | ForEach-Object { ($topology | Get-EtcdMember -StagingPath $staging).Comparison }", ScriptTimeout).As<EtcdDataComparison>()];
 
         Assert.True(rows.DistinctBy(r => r.CompactRevision).Count() > 3);
         Assert.Contains(rows, r => r.State == EtcdDataState.Consistent);
@@ -303,7 +303,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         using IDisposable slow = Firewall.DropBetweenHosts($"ip daddr {hosts[3].Address} limit rate over 4 mbytes/second burst 512 kbytes");
 
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
-        ScriptResult added = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        ScriptResult added = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         EtcdMembershipChange joined = Assert.Single(added.As<EtcdMembershipChange>());
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {observer.Seen()}");
@@ -329,7 +329,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             mv /root/etcd.yaml .
             """);
         const string Alarms = "$topology | Get-EtcdMember -StagingPath $staging | ForEach-Object Alarms";
-        session.Run($"while (-not ({Alarms})) {{ Start-Sleep 1 }}", Patience).RequireNoErrors();
+        session.Run($"while (-not ({Alarms})) {{ Start-Sleep 1 }}", ScriptTimeout).RequireNoErrors();
         Assert.Empty(session.Run("$topology | Clear-EtcdAlarm -StagingPath $staging -WhatIf").RequireNoErrors().Output);
         Assert.Equal("DataInconsistent", Refusal(session, "Clear-EtcdAlarm"));
 
@@ -340,7 +340,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     // systemd still reports the unit as running.
-    private static IDisposable SuspendKubelet(LabHost host) => host.Plant($"kill -STOP {KubeletPid}", $"kill -CONT {KubeletPid}");
+    private static IDisposable SuspendKubelet(LabHost host) => host.Inject($"kill -STOP {KubeletPid}", $"kill -CONT {KubeletPid}");
 
     private static void RequireWhatIf(LabSession session, string command, string phase, IReadOnlyList<LabHost> hosts)
     {
@@ -357,19 +357,19 @@ public sealed class MembershipTests(OwnClusters clusters)
         => session.Run($"$topology | Get-EtcdMember -Member {member} -StagingPath $staging").RequireNoErrors().As<EtcdMemberStatus>().Single().State;
 
     private static string Refusal(LabSession session, string command)
-        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
+        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
     // Runs the command, and continues with the topology of its result.
     private static EtcdMembershipChange Change(LabSession session, string command)
     {
-        ScriptResult result = session.Run($"$change = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $change.Topology; $change", Patience);
+        ScriptResult result = session.Run($"$change = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $change.Topology; $change", ScriptTimeout);
         return Assert.Single(result.RequireNoErrors().As<EtcdMembershipChange>());
     }
 
     private LabSession Begin(IEnumerable<LabHost> hosts, out string staging, string settings = "")
     {
         staging = clusters.Reset();
-        EtcdTopology topology = Procedure.Run([.. hosts], staging, $"{Procedure.DocumentedTopology} {settings}").Topology;
+        EtcdTopology topology = GuideRun.Run([.. hosts], staging, $"{GuideRun.DefaultTopology} {settings}").Topology;
         var session = new LabSession();
         session.Set("topology", topology);
         session.Set("staging", staging);

@@ -21,7 +21,7 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Equal("MigrationRefused", folder.ErrorOf("T | Move-EtcdCluster -NewMember infra1=10.0.0.7 -Undo"));
         Assert.Equal("MigrationRefused", folder.ErrorOf($"{Move}, infra1=10.0.0.7 -WhatIf"));
         Assert.Equal("MigrationClientsUnknown", folder.ErrorOf($"{Move} -KnownClient {cluster.Old[1].Address}"));
-        using (cluster.New[2].Plant(
+        using (cluster.New[2].Inject(
             "systemd-run --collect --unit=other-client bash -c 'exec 3<>/dev/tcp/10.0.0.6/2379; sleep 900'; until grep -q ':094B 01 ' /proc/net/tcp; do sleep 0.1; done",
             "systemctl stop other-client"))
         {
@@ -29,7 +29,7 @@ public sealed class MigrationTests(OwnClusters clusters)
             folder.Succeed($"{Move} -KnownClient {cluster.New[2].Address} -WhatIf");
         }
 
-        using (cluster.Old[1].Plant("nft add table inet test; nft add chain inet test out '{ type filter hook output priority 0; }'; "
+        using (cluster.Old[1].Inject("nft add table inet test; nft add chain inet test out '{ type filter hook output priority 0; }'; "
             + "nft add rule inet test out ip daddr 10.0.0.9 tcp dport 2379 drop", "nft delete table inet test"))
         {
             Assert.Equal("PreflightFailed", folder.ErrorOf(Move));
@@ -129,7 +129,7 @@ public sealed class MigrationTests(OwnClusters clusters)
         }
 
         // The run is killed after it has removed the old members. It waits at the next phase, because systemctl hangs.
-        using (cluster.Hosts[0].Plant(
+        using (cluster.Hosts[0].Inject(
             """
             printf '%s\n' '#!/bin/sh' '[ "$1" != daemon-reload ] || { touch /run/hangs; while [ -e /run/hangs ]; do sleep 0.1; done; }' \
                 'exec /usr/bin/systemctl "$@"' > /usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl

@@ -29,7 +29,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     [LabFact]
     public void Fault26_A_changed_cgroup_driver_of_the_runtime_is_an_error()
     {
-        using IDisposable flipped = Host.Plant("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
+        using IDisposable flipped = Host.Inject("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
         Assert.Equal((Host.Name, EtcdHostCheckKind.CgroupDriver, "CgroupDriverMismatch"), (error.Member.Name, error.Check, error.ErrorId));
         Assert.Matches("kubelet.* systemd.* Containerd.* cgroupfs", error.Finding);
@@ -38,7 +38,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     [LabFact]
     public void Fault26_A_configured_kubelet_that_is_not_running_is_an_error()
     {
-        using IDisposable stopped = Host.Plant("systemctl stop kubelet", "systemctl start kubelet");
+        using IDisposable stopped = Host.Inject("systemctl stop kubelet", "systemctl start kubelet");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
         Assert.Equal((Host.Name, EtcdHostCheckKind.Kubelet), (error.Member.Name, error.Check));
     }
@@ -47,7 +47,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     public void Fault14_The_CA_of_another_cluster_on_a_host_is_an_error()
     {
         const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
-        using IDisposable other = Host.Plant($"cp -p {Path} /root/ca.crt.kept", $"mv /root/ca.crt.kept {Path}");
+        using IDisposable other = Host.Inject($"cp -p {Path} /root/ca.crt.kept", $"mv /root/ca.crt.kept {Path}");
         Host.Write(Path, Run<string>("$null = $topology | New-EtcdCertificateAuthority -StagingPath $staging/../other-ca; [IO.File]::ReadAllText(\"$staging/../other-ca/pki/etcd/ca.crt\")").Single());
 
         EtcdHostCheck[] wrong = [.. Check().Where(r => r.Severity >= EtcdCheckSeverity.Warning)];

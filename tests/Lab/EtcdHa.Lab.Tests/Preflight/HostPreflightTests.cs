@@ -51,7 +51,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
         EtcdTopology topology = _session.Get<EtcdTopology>("topology").Single();
-        _session.Set("topology", topology.GivingUpOn(Host));
+        _session.Set("topology", topology.WithShortConnectTimeout(Host));
 
         EtcdHostCheck[] rows = Check();
 
@@ -67,14 +67,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [InlineData("size=8g,nr_inodes=20")]
     public void Fault04_A_full_disk_is_an_error(string options)
     {
-        using IDisposable full = Host.Plant($"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd; rmdir /var/lib/etcd");
+        using IDisposable full = Host.Inject($"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd; rmdir /var/lib/etcd");
         Assert.Equal("/var/lib/etcd", OnlyError(EtcdHostCheckKind.DiskSpace).Target);
     }
 
     [LabFact]
     public void Fault05_A_read_only_directory_is_an_error()
     {
-        using IDisposable readOnly = Host.Plant(
+        using IDisposable readOnly = Host.Inject(
             "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; mount -o remount,bind,ro /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -r /etc/kubernetes");
         Assert.Matches(" /etc/kubernetes/pki: Read-only file system$", OnlyError(EtcdHostCheckKind.WritablePath).Finding);
     }
@@ -82,14 +82,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabFact]
     public void Fault08_A_clock_that_is_ten_minutes_ahead_is_an_error()
     {
-        using IDisposable skewed = Host.Plant("printf '#!/bin/sh\\nexec /usr/bin/date -d \"+10 minutes\" \"$@\"\\n' > /usr/local/bin/date; chmod 755 /usr/local/bin/date", "rm -f /usr/local/bin/date");
+        using IDisposable skewed = Host.Inject("printf '#!/bin/sh\\nexec /usr/bin/date -d \"+10 minutes\" \"$@\"\\n' > /usr/local/bin/date; chmod 755 /usr/local/bin/date", "rm -f /usr/local/bin/date");
         Assert.InRange((TimeSpan)OnlyError(EtcdHostCheckKind.Clock).Value!, TimeSpan.FromSeconds(590), TimeSpan.FromSeconds(610));
     }
 
     [LabFact]
     public void Fault09_Data_left_by_another_cluster_is_an_error_that_shows_its_IDs()
     {
-        using IDisposable stale = Host.Plant($"""
+        using IDisposable stale = Host.Inject($"""
             mkdir -p /var/lib/etcd
             podman run -d --name stale --network host -v /var/lib/etcd:/data {Image} etcd --name infra1 --data-dir /data --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 --listen-peer-urls http://127.0.0.1:9380 >/dev/null
             for i in $(seq 50); do [ -e /var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal ] && break; sleep 0.1; done
@@ -106,7 +106,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabFact]
     public void Fault11_A_backup_copy_of_the_etcd_manifest_in_the_manifest_folder_is_an_error()
     {
-        using IDisposable backup = Host.Plant(
+        using IDisposable backup = Host.Inject(
             "mkdir -p /etc/kubernetes/manifests; printf 'kind: Pod\\nmetadata:\\n  name: etcd\\n' > /etc/kubernetes/manifests/etcd.yaml.bak; echo 'kind: Pod' > /etc/kubernetes/manifests/other.yaml", "rm -rf /etc/kubernetes");
         EtcdHostCheck[] rows = Check();
         Assert.Equal(
@@ -119,7 +119,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [InlineData("ip saddr 10.0.0.6", new[] { "infra0" })]
     public void Fault16_A_peer_port_that_is_blocked_in_one_direction_is_an_error_for_each_blocked_member(string from, string[] blocked)
     {
-        using IDisposable closed = Host.Plant(
+        using IDisposable closed = Host.Inject(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test in {{ type filter hook input priority 0; }}; add rule ip etcdha_test in {from} tcp dport 2380 drop'",
             "nft delete table ip etcdha_test");
 
@@ -134,8 +134,8 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabFact]
     public void Fault17_A_port_in_use_is_reported_with_the_unit_or_the_other_etcd_that_holds_it()
     {
-        using IDisposable squatter = Host.Plant("systemd-run --quiet --collect --unit=squatter busybox nc -ll -p 2379 -e cat", "systemctl stop squatter");
-        using IDisposable etcd = _hosts[2].Plant(
+        using IDisposable squatter = Host.Inject("systemd-run --quiet --collect --unit=squatter busybox nc -ll -p 2379 -e cat", "systemctl stop squatter");
+        using IDisposable etcd = _hosts[2].Inject(
             $"podman run -d --name stray --network host {Image} etcd --name stray --data-dir /tmp/stray --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 --listen-peer-urls http://0.0.0.0:2380 >/dev/null; sleep 2",
             "podman rm -f -t 0 stray >/dev/null");
 
@@ -151,7 +151,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     public void Fault25_A_missing_image_is_a_warning_and_passes_once_it_is_pulled()
     {
         Assert.Equal(3, Check().Count(r => r is { Check: EtcdHostCheckKind.Image, Severity: EtcdCheckSeverity.Warning }));
-        using (Host.Plant(
+        using (Host.Inject(
             "cp /etc/hosts /root/hosts; echo '127.0.0.1 registry.k8s.io' >> /etc/hosts; systemd-run --quiet --collect --unit=registry busybox nc -ll -p 443 -e cat",
             "systemctl stop registry; cat /root/hosts > /etc/hosts; rm /root/hosts"))
         {
@@ -171,7 +171,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [InlineData("mv /usr/bin/kubelet /usr/bin/kubelet.away", "mv /usr/bin/kubelet.away /usr/bin/kubelet", "KubeletBinaryNotFound")]
     public void Fault26_A_masked_or_missing_kubelet_is_an_error(string fault, string undo, string errorId)
     {
-        using IDisposable broken = Host.Plant(fault + " 2>/dev/null", undo + " 2>/dev/null");
+        using IDisposable broken = Host.Inject(fault + " 2>/dev/null", undo + " 2>/dev/null");
         Assert.Equal(errorId, OnlyError(EtcdHostCheckKind.Kubelet).ErrorId);
     }
 
@@ -179,7 +179,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     public void Fault27_Missing_kubeadm_is_an_error_only_with_the_Kubeadm_generator()
     {
         Assert.All(Check().Where(r => r.Check == EtcdHostCheckKind.Kubeadm), r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
-        using IDisposable other = Host.Plant("printf '#!/bin/sh\\necho v1.30.14\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm", "rm -f /usr/local/bin/kubeadm");
+        using IDisposable other = Host.Inject("printf '#!/bin/sh\\necho v1.30.14\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm", "rm -f /usr/local/bin/kubeadm");
         EtcdHostCheck[] rows = [.. Check("-SkipDiskLatency -Generator Kubeadm").Where(r => r.Check == EtcdHostCheckKind.Kubeadm).OrderBy(r => r.Member.Name, StringComparer.Ordinal)];
         Assert.Equal(["KubeadmNotFound", null, "KubeadmNotFound"], rows.Select(r => r.ErrorId));
         Assert.Equal((EtcdCheckSeverity.Warning, "v1.30.14"), (rows[1].Severity, rows[1].Value));

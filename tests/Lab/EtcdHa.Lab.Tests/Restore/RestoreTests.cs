@@ -9,7 +9,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     private readonly LabSession _session = new();
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts() : [];
@@ -37,10 +37,10 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         }
 
         Wipe(_hosts[2]);
-        End(_hosts[1]);
+        StopEtcd(_hosts[1]);
         Assert.Equal("QuorumRecoverable", Refusal("-FromMember infra0"));
         Wipe(_hosts[1]);
-        Assert.Equal([(EtcdRecoveryMethod.RestoreFromMember, "infra0"), (EtcdRecoveryMethod.None, "infra1"), (EtcdRecoveryMethod.None, "infra2")], Ways());
+        Assert.Equal([(EtcdRecoveryMethod.RestoreFromMember, "infra0"), (EtcdRecoveryMethod.None, "infra1"), (EtcdRecoveryMethod.None, "infra2")], RecoveryOptions());
         Assert.Equal("SurvivorDataMissing", Refusal("-FromMember infra1"));
         Assert.Empty(Restore("-FromMember infra0 -WhatIf").Output);
         Assert.Contains("outage", _session.HostLines[^1], StringComparison.Ordinal);
@@ -48,7 +48,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
         Assert.NotEqual(staleApiServer, ApiServer.ReadyProcess(_hosts[0]));
         apiServer.Dispose();
-        RequireWhole(restored);
+        RequireComplete(restored);
         Assert.Equal((revision, revision), (restored.RestoredRevision, restored.NewestKnownRevision));
         Assert.True(restored is { RestoredIndex: > 0, RestoredTerm: > 0 });
         Assert.True(restored.Revision >= revision + 1_000_000_000, $"{restored.Revision} after {revision}");
@@ -70,7 +70,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string staging = _session.Get<string>("staging").Single();
         Wipe([.. _hosts]);
 
-        Assert.Equal((EtcdRecoveryMethod.RestoreFromSnapshot, staging + ".db"), Ways($"-BackupPath '{staging}.db'").First());
+        Assert.Equal((EtcdRecoveryMethod.RestoreFromSnapshot, staging + ".db"), RecoveryOptions($"-BackupPath '{staging}.db'").First());
 
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
@@ -92,7 +92,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         _session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false").RequireNoErrors();
         EtcdClusterRestore restored = Assert.Single(Restore($"-SnapshotPath '{staging}.db'").As<EtcdClusterRestore>());
 
-        RequireWhole(restored);
+        RequireComplete(restored);
         Assert.Equal(made, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
         Assert.Equal("snapshot", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
@@ -115,7 +115,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
         Assert.Contains(result.Warnings, w => w.StartsWith("The restore does not bump", StringComparison.Ordinal));
         EtcdClusterRestore restored = Assert.Single(result.As<EtcdClusterRestore>());
-        RequireWhole(restored);
+        RequireComplete(restored);
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
     }
 
@@ -144,7 +144,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal((3, 2, revision - 1, revision), (first.Voters, first.Serving, first.RestoredRevision, first.NewestKnownRevision));
         Wipe(_hosts[2]);
         _session.Set("topology", first.Topology);
-        _session.Run("$topology | Repair-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        _session.Run("$topology | Repair-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         Assert.Equal("snapshot", Etcdctl(topology, "get kept --print-value-only"));
 
         Etcdctl(topology, "put kept again");
@@ -153,7 +153,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
         Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}'"));
         Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -SourceCluster 1"));
-        RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
+        RequireComplete(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
         Assert.True(Watch(from: 1) > seen);
     }
 
@@ -172,10 +172,10 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
     public void Dispose() => _session.Dispose();
 
-    private EtcdTopology Begin(string parameters = Procedure.DocumentedTopology)
+    private EtcdTopology Begin(string parameters = GuideRun.DefaultTopology)
     {
         string staging = clusters.Reset();
-        EtcdTopology topology = Procedure.Run(_hosts, staging, parameters).Topology;
+        EtcdTopology topology = GuideRun.Run(_hosts, staging, parameters).Topology;
         _session.Set("topology", topology);
         _session.Set("staging", staging);
         return topology;
@@ -219,7 +219,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         try
         {
             Task<string?> line = client.StandardOutput.ReadLineAsync();
-            Assert.True(line.Wait(Patience), "the client saw nothing");
+            Assert.True(line.Wait(ScriptTimeout), "the client saw nothing");
             JsonElement reported = JsonDocument.Parse(line.Result!).RootElement;
             long compacted = reported.GetProperty("CompactRevision").GetInt64();
             return compacted > 0 ? compacted : reported.GetProperty("Events")[0].GetProperty("kv").GetProperty("mod_revision").GetInt64();
@@ -230,11 +230,11 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         }
     }
 
-    private IEnumerable<(EtcdRecoveryMethod, string)> Ways(string parameters = "")
+    private IEnumerable<(EtcdRecoveryMethod, string)> RecoveryOptions(string parameters = "")
         => _session.Run($"$topology | Get-EtcdRecoveryOption -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdRecoveryOption>().Select(o => (o.Method, o.Source));
 
     private ScriptResult Run(string parameters, string name)
-        => _session.Run($"$topology | Restore-EtcdCluster {parameters} -ClusterName '{name}' -StagingPath $staging -Confirm:$false", Patience);
+        => _session.Run($"$topology | Restore-EtcdCluster {parameters} -ClusterName '{name}' -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
     private ScriptResult Restore(string parameters) => Run(parameters, "infra0,infra1,infra2").RequireNoErrors();
 
@@ -242,7 +242,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         => Run(parameters, name).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
     // Nothing is left to do, and nothing of the restore is left on the hosts.
-    private void RequireWhole(EtcdClusterRestore restored)
+    private void RequireComplete(EtcdClusterRestore restored)
     {
         Assert.Equal((3, 3), (restored.Voters, restored.Serving));
         _session.Set("topology", restored.Topology);
@@ -253,10 +253,10 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     // Leaves the hosts without a manifest, data or certificates, as after a reinstallation.
     private static void Wipe(params LabHost[] hosts) => Parallel.ForEach(hosts, host =>
     {
-        End(host);
+        StopEtcd(host);
         host.Root("rm -rf /var/lib/etcd /etc/kubernetes/pki");
     });
 
-    private static void End(LabHost host)
+    private static void StopEtcd(LabHost host)
         => host.Root("rm -f /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd >/dev/null; do sleep 0.1; done");
 }

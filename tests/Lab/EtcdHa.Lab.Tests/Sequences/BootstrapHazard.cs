@@ -26,13 +26,13 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
             return false;
         }
 
-        bool startsWithoutLog = fault == "wipe" && _wiped.All(IsUndisturbed) && !hasLog;
+        bool startsWithoutLog = fault == "wipe" && _wiped.All(IsUnaffected) && !hasLog;
         return !(startsWithoutLog && hasWitness);
 
-        bool IsUndisturbed(LabHost host) => !faults.IsAffected(host) && !now[host].HasExpiredCertificate;
+        bool IsUnaffected(LabHost host) => !faults.IsAffected(host) && !now[host].HasExpiredCertificate;
 
         bool IsWitness(LabHost host)
-            => IsUndisturbed(host) && _wiped.All(other => now[other].Manifest.Contains($"//{host.Address}:", StringComparison.Ordinal));
+            => IsUnaffected(host) && _wiped.All(other => now[other].Manifest.Contains($"//{host.Address}:", StringComparison.Ordinal));
     }
 
     private static bool MayBootstrap(HostFacts host) => host.Manifest.Contains("state=new", StringComparison.Ordinal);

@@ -108,7 +108,7 @@ internal sealed class InjectedFaults(string root, string staging, string backups
     {
         RemoveDataDisk(host);
         LabEnvironment.Lab("cut", host.Name);
-        _undo.Push(new PlantedFault(() => LabEnvironment.Lab("on", host.Name)));
+        _undo.Push(new InjectedFault(() => LabEnvironment.Lab("on", host.Name)));
         _undo.Push(Faults.WithoutRoute(host));
         _unreachable.Add(host);
     }

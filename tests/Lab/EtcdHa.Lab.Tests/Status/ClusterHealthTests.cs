@@ -43,7 +43,7 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
             Assert.Equal(Hex(FirstEightBytes(sorted)), row.ClusterId);
         });
 
-        static ulong FirstEightBytes(byte[] bytes) => BinaryPrimitives.ReadUInt64BigEndian(HashIt(bytes));
+        static ulong FirstEightBytes(byte[] bytes) => BinaryPrimitives.ReadUInt64BigEndian(Sha1(bytes));
     }
 
     [LabFact]
@@ -98,6 +98,6 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
 
     // etcd, server/etcdserver/api/membership: IDs are the first eight bytes of SHA-1.
 #pragma warning disable CA5350
-    private static byte[] HashIt(byte[] bytes) => SHA1.HashData(bytes);
+    private static byte[] Sha1(byte[] bytes) => SHA1.HashData(bytes);
 #pragma warning restore CA5350
 }

@@ -13,7 +13,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         using var folder = OperatorFolder.Build(clusters.Reset());
         foreach (string command in (string[])["user add root:secret", "user grant-role root root", "auth enable"])
         {
-            Ask(folder, command);
+            RunEtcdctl(folder, command);
         }
 
         EtcdFinding finding = Assert.Single(Status(folder).Findings, f => f.IsProblem);
@@ -26,7 +26,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
 
         foreach (string advised in finding.Actions[0].Description.Split('\'').Where(text => text.StartsWith("etcdctl user", StringComparison.Ordinal)))
         {
-            Ask(folder, "--user root:secret" + advised["etcdctl".Length..]);
+            RunEtcdctl(folder, "--user root:secret" + advised["etcdctl".Length..]);
         }
 
         Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
@@ -58,7 +58,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
     {
         LabHost host = LabEnvironment.Hosts()[1];
         using var folder = OperatorFolder.Build(clusters.Reset());
-        using var crashes = new PlantedFault(() => host.Root("systemctl stop crashes || :"));
+        using var crashes = new InjectedFault(() => host.Root("systemctl stop crashes || :"));
         host.Root("""
             cd /run/kubelet-standin
             until [ -s pods/kube-system_etcd/uid ]; do sleep 0.1; done
@@ -78,7 +78,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
             $t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('experimental-initial-corrupt-check=false')
             $t | Export-EtcdTopology ./etcd.yaml -Force; T | Install-EtcdCluster -SkipHostCheck
             """);
-        Ask(folder, "put fault value-right");
+        RunEtcdctl(folder, "put fault value-right");
         folder.Succeed("T | Stop-EtcdMember -Member infra1");
         hosts[1].Root("sed -i s/value-right/value-wrong/g /var/lib/etcd/member/snap/db");
         Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra1"));
@@ -107,7 +107,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
 
     private static EtcdClusterStatus Status(OperatorFolder folder) => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
 
-    private static void Ask(OperatorFolder folder, string command)
+    private static void RunEtcdctl(OperatorFolder folder, string command)
     {
         LabHost host = LabEnvironment.Hosts()[0];
         Etcdctl.Run(host, folder.Succeed("T").As<EtcdTopology>().Single(), $"https://{host.Address}:2379", command);

@@ -104,7 +104,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_frozen_member_and_an_unreachable_host_are_reported_with_the_healthy_members()
     {
-        using IDisposable frozen = Hosts[1].Plant("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
+        using IDisposable frozen = Hosts[1].Inject("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
         EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
         Session.Set("broken", Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2), unknown] });
 

@@ -17,7 +17,7 @@ public sealed class JumpHostTests : LabTest
         {
             Members = [topology.Members[0], .. topology.Members.Skip(1).Select(m => m with { SshTarget = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } })],
         });
-        Session.Set("near", topology.GivingUpOn(Hosts[1], Hosts[2]));
+        Session.Set("near", topology.WithShortConnectTimeout(Hosts[1], Hosts[2]));
         Session.Set("hop", hop.ToString());
         _closed = Firewall.Drop($"ip daddr {{ {string.Join(", ", Hosts.Skip(1).Select(h => h.Address))} }} tcp dport {{ 22, 2379 }}");
     }

@@ -9,7 +9,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Fault32_Output_from_shell_startup_files_does_not_break_any_step()
     {
-        using (Host.Plant("""
+        using (Host.Inject("""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
             { echo 'echo "Welcome to infra1! path|file|root:root|600"; printf "no line end"; echo "a warning" >&2; cd /tmp'; cat /run/lab-bashrc; } > /home/ubuntu/.bashrc
             """, "cat /run/lab-bashrc > /home/ubuntu/.bashrc; touch -r /run/lab-bashrc /home/ubuntu/.bashrc; rm /run/lab-bashrc"))
@@ -23,7 +23,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     public void Fault32_A_login_shell_that_is_not_POSIX_does_not_break_any_step()
     {
         // Outside single quotes, this shell accepts only plain words, which csh, fish and sh all read alike.
-        using (Host.Plant("""
+        using (Host.Inject("""
             cat > /usr/local/bin/oddsh <<'END'
             #!/bin/bash
             [ "$1" = -c ] || exit 64
@@ -46,7 +46,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     public void Fault32_The_umask_and_locale_of_the_user_do_not_affect_file_modes_or_results(string umask)
     {
         const string File = "/etc/kubernetes/pki/apiserver-etcd-client";
-        using (Host.Plant($$"""
+        using (Host.Inject($$"""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
             { echo 'umask {{umask}}; export LANG=de_DE.UTF-8 LC_ALL=tr_TR.UTF-8 LANGUAGE=fr POSIXLY_CORRECT=1 IFS=/'; cat /run/lab-bashrc; } > /home/ubuntu/.bashrc
             rm {{File}}.crt {{File}}.key

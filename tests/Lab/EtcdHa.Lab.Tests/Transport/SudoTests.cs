@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests;
 /// <summary>Real sudo with a password, as the user operator on infra1.</summary>
 public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
 {
-    private const string Look = "$other | Test-EtcdMemberFiles -StagingPath $staging";
+    private const string Check = "$other | Test-EtcdMemberFiles -StagingPath $staging";
 
     // sudo reads this file after the lab's own, so its rules take precedence.
     private const string Sudoers = "/etc/sudoers.d/zz-lab-test";
@@ -19,7 +19,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         using var observer = new ProcessWatch(Host);
         Assert.All(Run<EtcdKubeletService>("$other | Install-EtcdKubeletService"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);
-        Assert.All(Run<EtcdFileCheck>(Look), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
+        Assert.All(Run<EtcdFileCheck>(Check), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
         Assert.All(Run<EtcdStaticPod>("$other | Install-EtcdStaticPod -StagingPath $staging"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal("operator:operator", Host.Root("stat -c %U:%G /home/operator/kubeadmcfg.yaml; rm /home/operator/kubeadmcfg.yaml"));
 
@@ -42,9 +42,9 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("Defaults:operator pwfeedback, insults")]
     public void A_sudo_password_works_with_every_sudoers_prompt_setting(string sudoers)
     {
-        using IDisposable planted = Plant(sudoers);
+        using IDisposable fault = Inject(sudoers);
         Use(LabEnvironment.OperatorPassword);
-        Assert.All(Run<EtcdFileCheck>($"{Look} -Member {Host.Name}").Where(c => !c.Path.EndsWith("kubeadmcfg.yaml", StringComparison.Ordinal)), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
+        Assert.All(Run<EtcdFileCheck>($"{Check} -Member {Host.Name}").Where(c => !c.Path.EndsWith("kubeadmcfg.yaml", StringComparison.Ordinal)), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
     }
 
     [LabTheory]
@@ -53,9 +53,9 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     public void The_sudo_IO_log_contains_no_key_that_is_written_or_read(bool asksForPassword)
     {
         const string key = "/etc/kubernetes/pki/etcd/healthcheck-client.key";
-        using IDisposable written = Host.Plant($"rm {key}", "rm -rf /var/log/sudo-io");
-        using IDisposable readHere = Hosts[0].Plant($"mv {key} /run/lab-key", $"mv /run/lab-key {key}");
-        using IDisposable planted = Plant("Defaults log_input, log_output, use_pty");
+        using IDisposable written = Host.Inject($"rm {key}", "rm -rf /var/log/sudo-io");
+        using IDisposable readHere = Hosts[0].Inject($"mv {key} /run/lab-key", $"mv /run/lab-key {key}");
+        using IDisposable fault = Inject("Defaults log_input, log_output, use_pty");
         if (asksForPassword)
         {
             Use(LabEnvironment.OperatorPassword);
@@ -82,7 +82,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("", "SudoNotAllowed", true)]
     public void Fault06_Each_sudo_refusal_has_its_own_error_and_changes_nothing(string sudoers, string id, bool isOnlyRule = false)
     {
-        using IDisposable planted = Plant(sudoers, isOnlyRule);
+        using IDisposable fault = Inject(sudoers, isOnlyRule);
         RequireRefused(LabEnvironment.OperatorPassword, id);
     }
 
@@ -93,7 +93,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     public void Fault06_A_wrong_password_counts_once_against_the_account(string sudoers)
     {
         // pam_faillock locks an account after several failures, and counts an unanswered prompt as a failure.
-        using IDisposable locks = Host.Plant("""
+        using IDisposable locks = Host.Inject("""
             cp /etc/pam.d/sudo /run/lab-pam-sudo
             cat > /etc/pam.d/sudo <<'END'
             auth required pam_faillock.so preauth
@@ -104,7 +104,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
             session required pam_unix.so
             END
             """, "faillock --user operator --reset; cp /run/lab-pam-sudo /etc/pam.d/sudo");
-        using IDisposable planted = Plant(sudoers);
+        using IDisposable fault = Inject(sudoers);
         using var observer = new ProcessWatch(Host);
         RequireRefused("wrong-s3cret", "SudoPasswordIncorrect");
 
@@ -117,7 +117,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Fault06_An_account_that_PAM_rejects_is_an_error_and_nothing_is_changed()
     {
-        using IDisposable planted = Host.Plant(
+        using IDisposable fault = Host.Inject(
             "cp /etc/pam.d/sudo /run/lab-pam-sudo; sed -i '1i account [success=ignore default=die] pam_succeed_if.so quiet user != operator' /etc/pam.d/sudo",
             "cp /run/lab-pam-sudo /etc/pam.d/sudo");
         RequireRefused(LabEnvironment.OperatorPassword, "SudoAccountRejected");
@@ -141,7 +141,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("other", Cluster.Topology with { Members = members });
     }
 
-    private IDisposable Plant(string sudoers, bool isOnlyRule = false) => Host.Plant(
+    private IDisposable Inject(string sudoers, bool isOnlyRule = false) => Host.Inject(
         $"printf '%s\\n' '{sudoers}' > {Sudoers}; chmod 0440 {Sudoers}; {(isOnlyRule ? "sed -i 's/^operator/#operator/' /etc/sudoers.d/etcdha-lab; " : "")}visudo -cq",
         $"rm -f {Sudoers}; sed -i 's/^#operator/operator/' /etc/sudoers.d/etcdha-lab");
 }

@@ -126,7 +126,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     {
         staging = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        _session.Set("topology", Procedure.Run(hosts, staging).Topology);
+        _session.Set("topology", GuideRun.Run(hosts, staging).Topology);
         _session.Set("staging", staging);
         return hosts;
     }

@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class RollingUpgradeTests(OwnClusters clusters)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(6);
 
     // Kubernetes 1.30 is the newest version whose manifest works with etcd 3.4.
     [LabFact]
@@ -16,13 +16,13 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0", out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
-        string Ask(string command) => Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", command);
-        Ask("user add root:secret");
-        Ask("user grant-role root root");
-        Ask("auth enable");
+        string RunEtcdctl(string command) => Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", command);
+        RunEtcdctl("user add root:secret");
+        RunEtcdctl("user grant-role root root");
+        RunEtcdctl("auth enable");
         Assert.Matches(
             "^[^;]*authentication is enabled[^;]*$", Assert.Single(WhatIf(session, "3.5.16").Errors).Exception.Message);
-        Ask("--user root:secret auth disable");
+        RunEtcdctl("--user root:secret auth disable");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdOperation half = Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast").Single();
@@ -86,7 +86,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         const string Command = "Update-EtcdCluster -EtcdVersion 3.5.30 -KubernetesVersion v1.33.13";
 
         const string Image = "registry.k8s.io/etcd";
-        using (hosts[1].Plant($"podman tag {Image}:3.5.16-0 {Image}:3.5.30-0", $"podman tag k8s.gcr.io/etcd:3.5.30-0 {Image}:3.5.30-0"))
+        using (hosts[1].Inject($"podman tag {Image}:3.5.16-0 {Image}:3.5.30-0", $"podman tag k8s.gcr.io/etcd:3.5.30-0 {Image}:3.5.30-0"))
         {
             string[] before = [.. hosts.Select(h => h.Processes())];
             Assert.Equal("ImageDigestMismatch", Refusal(session, Command));
@@ -115,12 +115,12 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
             Members = [.. topology.Members.Select(m => m.Name == "infra2" ? m with { ExtraArgs = [new("logger", "capnslog")] } : m)],
         };
         session.Set("topology", odd);
-        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
-        ScriptResult paused = session.Run(Command, Patience);
+        ScriptResult paused = session.Run(Command, ScriptTimeout);
         Assert.Equal(["ManifestRolledBack", "MemberSkipped", "UpgradePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Failed, paused.As<EtcdOperation>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
@@ -132,7 +132,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
 
         // An upgrade keeps the flags of the manifest on the host. Only an installation removes the flag that etcd 3.5 rejects.
         session.Set("topology", topology);
-        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+        session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast");
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16");
         Assert.Equal(["3.5.16", "3.5.16", "3.5.16"], Versions(session));
@@ -156,7 +156,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
             const string Pki = "/etc/kubernetes/pki/etcd";
             hosts[0].Root($"curl -sf --cacert {Pki}/ca.crt --cert {Pki}/healthcheck-client.crt --key {Pki}/healthcheck-client.key -XPUT -d value=x https://{hosts[0].Address}:2379/v2/keys/old");
             session.Set("topology", topology with { ExtraArgs = [] });
-            session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
+            session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         }
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
@@ -165,11 +165,11 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         string[] tags = [.. found.Split(Image).Skip(1).Select(t => Image + t.Split(' ')[0])];
         Assert.Equal(2, tags.Length);
         string tag = string.Join('\n', tags.Select(t => $"podman tag {Image}3.5.30-0 {t}"));
-        using IDisposable first = hosts[0].Plant(tag, "podman untag " + string.Join(' ', tags));
-        using IDisposable second = hosts[1].Plant(tag, "podman untag " + string.Join(' ', tags));
-        using IDisposable third = hosts[2].Plant(tag, "podman untag " + string.Join(' ', tags));
+        using IDisposable first = hosts[0].Inject(tag, "podman untag " + string.Join(' ', tags));
+        using IDisposable second = hosts[1].Inject(tag, "podman untag " + string.Join(' ', tags));
+        using IDisposable third = hosts[2].Inject(tag, "podman untag " + string.Join(' ', tags));
 
-        ScriptResult result = session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", Patience);
+        ScriptResult result = session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", ScriptTimeout);
         string[] errors = [.. result.ErrorIds];
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + observer.Seen());
         Assert.Equal(isThere ? "EtcdV2StoreInUse" : "UpgradeSkipsVersion", errors[0]);
@@ -181,7 +181,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     }
 
     private static ScriptResult WhatIf(LabSession session, string version)
-        => session.Run($"$topology | Update-EtcdCluster -EtcdVersion {version} -StagingPath $staging -WhatIf -InformationVariable checks", Patience);
+        => session.Run($"$topology | Update-EtcdCluster -EtcdVersion {version} -StagingPath $staging -WhatIf -InformationVariable checks", ScriptTimeout);
 
     // Returns what -WhatIf shows for one check of the upgrade to 3.6.14.
     private static string Check(LabSession session, string name)
@@ -195,19 +195,19 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         => [.. session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging").RequireNoErrors().As<EtcdEndpointHealth>().Select(r => r.Version!).Order()];
 
     private static string Refusal(LabSession session, string command)
-        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", Patience).Errors[0].FullyQualifiedErrorId.Split(',')[0];
+        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];
 
     // Runs the command, and continues with the topology of its result.
     private static IReadOnlyList<EtcdOperation> Update(LabSession session, string command)
     {
-        ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", Patience);
+        ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", ScriptTimeout);
         return [.. result.RequireNoErrors().As<EtcdOperation>()];
     }
 
     private LabSession Begin(IReadOnlyList<LabHost> hosts, string parameters, out string staging)
     {
         staging = clusters.Reset();
-        EtcdTopology topology = Procedure.Run(hosts, staging, parameters + " -KeyAlgorithm RSA-2048").Topology;
+        EtcdTopology topology = GuideRun.Run(hosts, staging, parameters + " -KeyAlgorithm RSA-2048").Topology;
         var session = new LabSession();
         session.Set("topology", topology);
         session.Set("staging", staging);

@@ -1,10 +1,10 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>Runs the steps of the kubeadm guide one by one, and holds the results of each step.</summary>
-internal sealed record Procedure
+internal sealed record GuideRun
 {
     /// <summary>The parameters of New-EtcdTopology that make the cluster most tests share.</summary>
-    public const string DocumentedTopology = "-KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm ECDSA-P256";
+    public const string DefaultTopology = "-KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm ECDSA-P256";
 
     private const string Script = """
         $ErrorActionPreference = 'Stop'
@@ -25,7 +25,7 @@ internal sealed record Procedure
 
     public required IReadOnlyList<EtcdKubeadmConfig> Configs { get; init; }
 
-    public required EtcdCertificateAuthority Authority { get; init; }
+    public required EtcdCertificateAuthority Ca { get; init; }
 
     public required IReadOnlyList<EtcdCertificateSet> Certificates { get; init; }
 
@@ -41,7 +41,7 @@ internal sealed record Procedure
     public EtcdTopology Topology => Pods[0].Topology;
 
     /// <summary>Runs the steps, and stops at the first error. <paramref name="topology"/> holds parameters of New-EtcdTopology.</summary>
-    public static Procedure Run(IReadOnlyList<LabHost> hosts, string staging, string topology = DocumentedTopology)
+    public static GuideRun Run(IReadOnlyList<LabHost> hosts, string staging, string topology = DefaultTopology)
     {
         using var session = new LabSession();
         session.Set("hosts", hosts);
@@ -49,11 +49,11 @@ internal sealed record Procedure
         session.Set("key", LabEnvironment.Key);
         session.Set("knownHosts", LabEnvironment.KnownHosts);
         session.Run(Script.Replace("@TOPOLOGY@", topology, StringComparison.Ordinal), TimeSpan.FromMinutes(4)).RequireNoErrors();
-        return new Procedure
+        return new GuideRun
         {
             Kubelets = session.Get<EtcdKubeletService>("kubelets"),
             Configs = session.Get<EtcdKubeadmConfig>("configs"),
-            Authority = session.Get<EtcdCertificateAuthority>("authority").Single(),
+            Ca = session.Get<EtcdCertificateAuthority>("authority").Single(),
             Certificates = session.Get<EtcdCertificateSet>("certificates"),
             Files = session.Get<EtcdMemberFiles>("files"),
             Checks = session.Get<EtcdFileCheck>("checks"),
