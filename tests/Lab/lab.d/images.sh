@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# The etcd images, made from the etcd of three Debian suites: three versions to upgrade between.
+# The etcd images. They contain the etcd of three Debian suites, which gives three versions to upgrade between.
 
 IMAGE_SUITES='bookworm trixie sid'
 IMAGE_PACKAGES='etcd-server etcd-client libc6 busybox-static'
 
 images_dir() { echo "$LAB_HOME/images-$(hash_of lab.d/images.sh "$(hash_of image)")"; }
 
-# A layer of images is one tree a tag: <dir>/<tag>/…
+# The layer has one file tree per tag: DIRECTORY/TAG/…
 build_images() {
     local suite
     mkdir -p "$1"
@@ -18,7 +18,7 @@ build_images() {
     done
 }
 
-# From scratch: etcd's programs, libc with its loader, busybox as the shell, and the probes' curl.
+# An image has only etcd's programs, libc with its loader, busybox as the shell, and a curl for probes.
 image_tree() { # FETCHED DIRECTORY
     local tag tree=$2/tree.partial program
     tag=$(dpkg-deb --field "$1"/debs/etcd-server_*.deb Version | sed 's/[^0-9.].*//')-0
@@ -36,7 +36,7 @@ image_tree() { # FETCHED DIRECTORY
     mv "$tree" "$2/$tag"
 }
 
-# Debian's etcd is linked to libc; suites differ in whether it lies in /lib or /usr/lib.
+# Debian's etcd needs libc, which is in /lib or in /usr/lib, depending on the suite.
 copy_libc() { # FROM TO
     local loader
     mkdir -p "$2/usr/lib" "$2/usr/lib64"

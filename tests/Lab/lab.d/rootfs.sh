@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The hosts' root file system, in layers that are kept: Debian (base), the etcd images, and both with host/ on top.
+# The hosts' root file system, in cached layers: Debian (base), the etcd images, and both together with the files of host/.
 
 BASE_MASKED='etcd.service podman.service podman.socket podman-restart.service podman-auto-update.service
     podman-auto-update.timer podman-clean-transient.service apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer
@@ -15,7 +15,7 @@ rootfs_dir() {
     echo "$LAB_HOME/rootfs-$(hash_of lab.d/rootfs.sh "$(hash_of host)" "$(base_dir)" "$(images_dir)")"
 }
 
-# ensure_rootfs: sets ROOTFS; makes what is missing. A layer counts only under its final name, given when it is whole.
+# Sets ROOTFS, and builds the missing layers. A layer gets its final name only when it is complete.
 ensure_rootfs() {
     local base images
     base=$(base_dir) images=$(images_dir) ROOTFS=$(rootfs_dir)
@@ -44,7 +44,7 @@ build_layer() { # STAGE DIRECTORY
     mv "$partial" "$2"
 }
 
-# Layers of earlier editions of these files, not used for a week.
+# Deletes the layers that have not been used for a week, such as those of earlier versions of these scripts.
 forget_old_layers() {
     find "$LAB_HOME" -mindepth 1 -maxdepth 1 -name '*-????????????????' -mtime +6 -exec rm -rf {} +
 }
@@ -57,16 +57,16 @@ build_rootfs() {
     settle_identity "$1"
     settle_users "$1"
     settle_units "$1"
-    # A helper for tests, but not in anyone's path: a real host has no etcdctl.
+    # Tests use etcdctl, but it must not be on the PATH, because a real host does not have it.
     mv "$1"/usr/bin/etcdctl "$1"/usr/lib/etcdha-lab/
     rm -f "$1"/usr/bin/etcdutl
     import_images "$1"
-    # Nothing to bring up to date at the first boot.
+    # These files make systemd skip its update services at the first boot.
     touch "$1/etc/.updated" "$1/var/.updated"
 }
 
-# In the build box's own mount namespace. A mount point as root, because podman remounts its root; a private /dev/shm,
-# because podman leaves a lock there.
+# Runs in the mount namespace of in_build_box. The root must be a mount point, because podman remounts it. /dev/shm is private, because
+# podman leaves a lock there.
 mount_for_chroot() {
     mount --bind "$1" "$1"
     mount -t proc proc "$1/proc"
@@ -76,7 +76,7 @@ mount_for_chroot() {
     mount -t tmpfs tmpfs "$1/run"
 }
 
-# What differs between hosts comes with a host's seed; what the machine lends (names, resolver) stays empty.
+# Removes the files that differ between hosts, which come from each host's seed, and the machine's own host name and resolver.
 settle_identity() {
     rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hostname
     : >"$1/etc/machine-id"
@@ -85,8 +85,8 @@ settle_identity() {
     rm -rf "$1/var/lib/etcd" "$1/var/log/journal"
 }
 
-# Lingering users have their service manager from the boot on; else every login would wait for one. Only the first user:
-# a manager costs seconds of a slow host's boot.
+# A lingering user's service manager starts at boot, so logins need not wait for it. Only ubuntu lingers, because each manager adds seconds
+# to the boot of a slow host.
 settle_users() {
     local user
     mkdir -p "$1/var/lib/systemd/linger"
@@ -114,13 +114,13 @@ settle_units() {
     chroot "$1" systemctl --quiet set-default multi-user.target
 }
 
-# Import into the storage of the hosts, in the chroot of build_rootfs.
+# Imports the images into the hosts' podman storage, in the chroot of build_rootfs.
 import_images() { # ROOTFS
     local tree
     for tree in "$(images_dir)"/*; do
         tar -C "$tree" -c . | quiet_podman "$1" import --quiet --change 'ENV PATH=/usr/local/bin:/usr/bin:/bin' \
             --change 'CMD ["etcd"]' - "registry.k8s.io/etcd:$(basename "$tree")" >/dev/null
-        # The repository of Kubernetes before 1.25, for manifests of that time.
+        # Manifests for Kubernetes before 1.25 use this repository.
         quiet_podman "$1" tag "registry.k8s.io/etcd:$(basename "$tree")" "k8s.gcr.io/etcd:$(basename "$tree")"
     done
     tar -C "$1/usr/bin" -c catatonit | quiet_podman "$1" import --quiet \

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Driver uml: User-Mode Linux, an own kernel and disk a host. Slower; a power cut loses what was not synced, as in life.
+# The uml driver: each host runs User-Mode Linux, with its own kernel and disk. It is slower, and a power cut loses unsynced writes.
 
 UML_MEMORY=${ETCDHA_LAB_UML_MEMORY:-768M}
 
-# Two more layers: the kernel, a program of the hosts' suite, and the disk made of the root file system.
+# Two more layers: the kernel from the hosts' Debian suite, and a disk image of the root file system.
 uml_kernel_dir() { echo "$LAB_HOME/umlkernel-$(hash_of lab.d/uml.sh "$LAB_SUITE")"; }
 uml_disk_dir() { echo "$LAB_HOME/umldisk-$(hash_of lab.d/uml.sh "$(basename "$ROOTFS")")"; }
 
@@ -46,18 +46,18 @@ build_umldisk() {
 uml_plug() { # HOST
     unplug "$1"
     ip -n "$LAB_NETNS" tuntap add dev "$(cable "$1")" mode tap
-    # UML drops frames larger than its own: without this large uploads hang.
+    # UML drops oversized frames, so large uploads would hang without this limit.
     ip -n "$LAB_NETNS" link set "$(cable "$1")" gso_max_size 1500 gso_max_segs 1
     ip -n "$LAB_NETNS" link set "$(cable "$1")" master br0 up
 }
 
-# The seed becomes a second disk, which the host unpacks over its first one when it starts for the first time.
+# The seed becomes a second disk, which the host unpacks onto its first disk at the first boot.
 uml_create() { # HOST
     [ -e "$(machine_dir "$1")/seed.tar" ] || tar -C "$(machine_dir "$1")/seed" -cf "$(machine_dir "$1")/seed.tar" .
 }
 
-# In the launcher's process, in its own mount namespace; becomes the host's kernel. In a chroot, because that program wants
-# the libc of its own suite. The copy-on-write file is the disk that a power cut leaves behind.
+# Runs in the launcher's process, in its own mount namespace, and becomes the host's kernel. It uses a chroot, because the kernel program
+# needs the libc of its own suite. After a power cut, the copy-on-write file holds the state of the disk.
 launch_uml() { # HOST
     local machine=/mnt/machines/$LAB_NETNS/$1 root kernel disk
     root=$(cat "$LAB_STATE/rootfs")
@@ -75,5 +75,5 @@ launch_uml() { # HOST
 
 uml_off() { LAB_USER=ubuntu ssh_to "$1" sudo -n systemctl poweroff </dev/null >/dev/null 2>&1 || true; }
 
-# All its processes at once, by end_cgroup: what its kernel had not written to the disk is lost.
+# Kills all processes at once, so the data that the host's kernel has not written to the disk is lost.
 uml_cut() { end_cgroup "$1"; }

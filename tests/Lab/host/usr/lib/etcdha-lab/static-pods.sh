@@ -1,24 +1,25 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The stand-in kubelet's static pods, treated as real kubelets were seen to treat theirs; podman runs the containers. STATE, pod_path,
-# log and the reading of YAML are the kubelet's, which reads this file.
+# The stand-in kubelet's static pods. They behave as those of real kubelets were observed to, and podman runs the containers. The kubelet
+# script sources this file, and provides STATE, pod_path, log and the YAML functions.
 #
-# A pod that runs has a folder, $STATE/pods/NAMESPACE_NAME, which outlives a restart of the unit:
-#   uid        of the pod that runs: a manifest that makes another uid makes another pod, and the old one goes first
-#   play.yaml  the manifest as podman takes it
-#   run        its restarts
-#   processes  a line a container: its process and its ID
+# A running pod has the folder $STATE/pods/NAMESPACE_NAME, which survives a restart of the unit:
+#   uid        the pod's uid; a manifest with another uid is another pod, and the old pod is stopped first
+#   play.yaml  the manifest, adapted for podman
+#   run        the number of restarts
+#   processes  one line per container: its process ID and its container ID
 
-declare -A text=()   # file → what was read last
-declare -A fault=()  # file → why that is no pod; empty: it is one
-declare -A good=()   # file → the last text that was one
-declare -A pod=()    # file → the pod it makes
+declare -A text=()   # file → its content at the last read
+declare -A fault=()  # file → why it is not a valid pod; empty if it is valid
+declare -A good=()   # file → its last valid content
+declare -A pod=()    # file → the pod that it defines
 declare -A uid=()    # file → that pod's uid
-declare -A wanted=() # pod → the file that makes it
-declare -A due=()    # pod → when its next step is
+declare -A wanted=() # pod → the file that defines it
+declare -A due=()    # pod → the time of its next step
 now=0 next_list=0 next_complaint=0
 node=${HOSTNAME,,}
 
-# Milliseconds. Real: as measured on hosts with a kubelet, less what podman takes itself.
+# The delays are in milliseconds, and grace is in seconds. The real pace was measured with a real kubelet, minus the time that podman itself
+# takes.
 set_pace() {
     local KUBELET_PACE=fast
     # shellcheck source=/dev/null
@@ -31,7 +32,7 @@ set_pace() {
 
 tell_time() { now=${EPOCHREALTIME/[.,]/} now=${now%???}; }
 
-# One round; it starts no program unless there is something to do.
+# One round of the kubelet's loop. It starts no program unless there is something to do.
 sync_pods() {
     local name
     tell_time
@@ -45,8 +46,8 @@ sync_pods() {
     done
 }
 
-# Every regular file counts, whatever its extension; only names with a leading dot are passed over. Of two that make the same pod
-# the last one wins. What became unreadable counts as it was until the whole folder is read anew, which the kubelet does every 20 s.
+# Every regular file is a manifest, whatever its extension, unless its name starts with a dot. If two files define the same pod, the last
+# one wins. A file that became invalid keeps its pod until the next listing of the folder, which a real kubelet does every 20 s.
 read_folder() {
     local file content is_list='' is_loud=''
     [ "$now" -lt "$next_list" ] || is_list=1 next_list=$((now + list_every))
@@ -78,17 +79,17 @@ read_manifest() { # FILE CONTENT
     name=$(setting metadata.name) namespace=$(setting metadata.namespace)
     good[$1]=$2
     pod[$1]=${namespace:-default}_$name
-    # Of the object, not of the text: a comment makes no other pod. Another file does.
+    # The uid depends on the file's path and on the object, so a comment does not change it.
     uid[$1]=$({ echo "$node $1"; sed -e '/^ *#/d' -e '/^ *$/d' <<<"$2"; } | md5sum | cut -c1-32)
 }
 
 RFC_1123="a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"
 
-# In the kubelet's words, or nothing.
+# Prints the kubelet's error for an invalid manifest, and nothing for a valid one.
 fault_of() { # FILE CONTENT
     local settings errors name
-    # Its YAML is read by the same Go package; to end a pod that is not there is a way to have it read.
-    # shellcheck disable=SC2001  # of one line among many
+    # podman parses YAML with the same Go package as the kubelet. Removing a pod that does not exist makes podman parse the file.
+    # shellcheck disable=SC2001  # the pattern matches one line of many
     errors=$(sed 's/^  name: .*/  name: read-only/' <<<"$2" | podman kube down - 2>&1 >/dev/null | grep -o 'yaml: .*' | head -n 1)
     settings=$(flatten_yaml /dev/stdin <<<"$2")
     for name in kind apiVersion; do
@@ -105,7 +106,7 @@ fault_of() { # FILE CONTENT
 
 is_name() { [[ ${#1} -le 253 && $1 =~ ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$ ]]; }
 
-# is_due POD PAUSE: once the pause is over, counted from the first time this is asked.
+# is_due POD DELAY: succeeds once the delay has passed since the first call.
 is_due() {
     due[$1]=${due[$1]:-$((now + $2))}
     [ "$now" -ge "${due[$1]}" ] || return 1
@@ -126,7 +127,7 @@ keep_or_end() { # POD
     fi
 }
 
-# Restart what ended, as a new container.
+# Restarts a pod whose container has exited, with a new container.
 restart_ended() { # POD
     local restarts id=${uid[${wanted[$1]}]}
     ! all_run "$STATE/pods/$1" || return 0
@@ -136,10 +137,10 @@ restart_ended() { # POD
     start_pod "$1" $((restarts + 1))
 }
 
-# The crash back-off: a pod that ended restarts at once, then after 10 s, 20 s, … 5 min. As in the real kubelet, the back-off belongs to the
-# pod's uid, so moving the manifest out and in counts as a crash. It is forgotten after 10 min without a restart, and when the kubelet
-# restarts. $STATE/back-off/UID holds the number of restarts and the time of the last one, so that a test can plant a high number.
-declare -A ended=()      # uid → when its container ended
+# The crash back-off: a pod that exited restarts at once, then after 10 s, 20 s, … 5 min. As in the real kubelet, the back-off belongs to
+# the pod's uid, so moving the manifest out and in counts as a crash. It is reset after 10 min without a restart, and when the kubelet
+# restarts. $STATE/back-off/UID holds the number of restarts and the time of the last one, so that a test can inject a high number.
+declare -A ended=()      # uid → when its container exited
 declare -A restart_at=() # uid → when its back-off is over
 declare -A crashes=()    # uid → the restarts that count for this back-off
 rm -rf "$STATE/back-off"
@@ -172,7 +173,7 @@ all_run() { # FOLDER
     done <"$1/processes"
 }
 
-# The pod's processes live in a scope of their own, so that a restart of the unit leaves them running.
+# A pod's processes run in their own scope, so that a restart of the kubelet leaves them running.
 in_scope() { systemd-run --quiet --scope --slice=kubepods.slice "$@"; }
 
 start_pod() { # POD RESTARTS
@@ -181,8 +182,8 @@ start_pod() { # POD RESTARTS
     mkdir -p "$folder"
     count_restart "${uid[$file]}"
     keep_logs "$1"
-    # podman would restart a container at once and for ever: here that is the kubelet's part. podman hands a probe's URL to a shell: a &
-    # in it is made a plain letter.
+    # podman would restart a container at once and forever, so restarts are left to this script. podman passes a probe's URL to a shell, so
+    # each & in the URL is escaped.
     sed -e '/^  restartPolicy:/d' -e 's/^spec:$/&\n  restartPolicy: Never/' -e '/^ *path: .*[?]/s/&/\\&/g' <<<"${good[$file]}" >"$folder/play.yaml"
     errors=$(in_scope podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
         log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"$(tail -n 1 <<<"$errors")\" pod=\"${1%%_*}/${1#*_}-$node\""
@@ -194,8 +195,8 @@ start_pod() { # POD RESTARTS
 
 end_pod() { # POD
     local process
-    # Before podman, which takes its time to do so.
-    # One that has ended already has no number: 0 would be ourselves.
+    # Send the signal directly, because podman is slow to do so. A container that has exited has process ID 0, and kill would send the
+    # signal to this script's process group.
     while read -r process _; do [ "$process" = 0 ] || kill -TERM "$process" 2>/dev/null; done <"$STATE/pods/$1/processes"
     log I kubelet.go:2462 "\"SyncLoop REMOVE\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
     podman pod rm --force --time "$grace" "${1#*_}" >/dev/null 2>&1
@@ -203,7 +204,7 @@ end_pod() { # POD
     forget_logs
 }
 
-# The log of a container that ended goes with it; as with the kubelet, that of the run before stays to be read.
+# podman deletes the log of a container that it replaces. A real kubelet keeps the log of the previous run, so copy that log.
 keep_logs() { # POD
     local log_file
     for log_file in /var/log/pods/"${1%%_*}_${1#*_}-${node}"_*/*/*.log; do
@@ -216,7 +217,7 @@ forget_logs() {
     find /var/log/pods -mindepth 1 -type d -empty -delete 2>/dev/null
 }
 
-# Which processes they are; and their logs, linked to from where the kubelet's lie.
+# Records the containers' processes, and links their logs from the paths that a real kubelet uses.
 note_containers() { # POD RESTARTS
     local folder=$STATE/pods/$1 logs id name process log_file
     logs=/var/log/pods/${1%%_*}_${1#*_}-${node}_${uid[${wanted[$1]}]}
