@@ -77,7 +77,7 @@ $soakFolders = [ordered] @{
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
 }
 
-# Deals the soak tests of a part to several jobs, so that both labs finish at about the same time.
+# Distributes the soak tests of a part across several jobs, so that both labs finish at about the same time.
 function New-SoakJob {
     param([string] $Name, [int] $JobCount = 4)
     $project = "$root/tests/$inLab"

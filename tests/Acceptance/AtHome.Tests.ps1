@@ -1,5 +1,5 @@
 #requires -Version 7.4
-# What a person who knows PowerShell tries first. No hosts are needed.
+# The PowerShell conventions that an experienced user expects. No hosts are needed.
 
 BeforeAll {
     Import-Module EtcdHa

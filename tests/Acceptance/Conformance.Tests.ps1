@@ -1,5 +1,5 @@
 #requires -Version 7.4
-# Drift, as a team would watch for it: one assertion a cluster.
+# Checks for drift as a team would, with one assertion per cluster.
 
 BeforeAll {
     . $PSScriptRoot/Lab.ps1
@@ -44,7 +44,7 @@ Describe 'Should -BeEtcdConformant' {
 Describe 'The tests that come with the module' {
     BeforeEach { Assert-InsideLab }
 
-    # A Pester within Pester needs a process of its own. In a checkout the tests lie elsewhere than in the package.
+    # A nested Pester run needs its own process. The package and the checkout have these tests in different folders.
     It 'pass on a cluster that is right' {
         $script = Join-Path $TestDrive 'cluster.ps1'
         Set-Content $script @'

@@ -77,7 +77,7 @@ Describe 'Examples' -Tag Examples {
         }
 
         function Invoke-Example([string] $Code) {
-            # A shell of its own, because some examples end with exit.
+            # Use a separate runspace, because some examples end with exit.
             $shell = [powershell]::Create()
             try {
                 $null = $shell.AddScript({

@@ -1,6 +1,5 @@
-# What the acceptance tests have in common: dot-sourced in BeforeAll and BeforeDiscovery.
+# Shared functions of the acceptance tests, which dot-source this file in BeforeAll and BeforeDiscovery.
 
-# Whether the hosts can be reached from here.
 function Test-InsideLab { $env:ETCDHA_LAB -eq '1' }
 
 # Skips the running test outside the lab, with the reason.
@@ -9,7 +8,7 @@ function Assert-InsideLab {
     if (-not (Test-InsideLab)) { Set-ItResult -Skipped -Because $reason }
 }
 
-# The lab's hosts as a topology. Kubernetes 1.33 is the newest whose etcd, 3.5, the lab has; the tag is that of the lab's image.
+# Kubernetes 1.33 is the newest version whose etcd, 3.5, the lab has. The tag is that of the lab's image.
 function New-LabTopology {
     $tag = ($env:ETCDHA_LAB_IMAGES -split ' ' -match '/etcd:3\.5\.' | Select-Object -Last 1) -replace '.*:'
     $hosts = $env:ETCDHA_LAB_HOSTS -split ' ' | Select-Object -First 3
@@ -17,14 +16,14 @@ function New-LabTopology {
         New-EtcdTopology -KubernetesVersion v1.33.13 -ImageTag $tag -KeyAlgorithm ECDSA-P256 -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS @args
 }
 
-# Runs the lab's own command: off, on, reset, ssh.
+# Runs a lab command, such as off, on, reset or ssh.
 function Invoke-Lab {
     $output = & $env:ETCDHA_LAB_COMMAND @args 2>&1
     if ($LASTEXITCODE -ne 0) { throw "lab $args ended with exit code $LASTEXITCODE`: $output" }
     $output | Where-Object { $_ -isnot [System.Management.Automation.ErrorRecord] }
 }
 
-# The program and the first arguments that start this PowerShell. The .NET tool has no program of its own.
+# Returns the program and the first arguments that start this PowerShell. The .NET tool has no executable.
 function Get-PowerShellCommand {
     if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { [Environment]::ProcessPath, @('exec', "$PSHOME/pwsh.dll") }
     else { [Environment]::ProcessPath, @() }
@@ -32,7 +31,7 @@ function Get-PowerShellCommand {
 
 class TlsListener : Diagnostics.Tracing.EventListener { }
 
-# The TLS version of each handshake that succeeds while the script block runs, from .NET's own events.
+# Returns the TLS version of each handshake that succeeds while the script block runs, from .NET's events.
 function Get-TlsVersion([scriptblock] $During) {
     # .NET creates the event source at the first handshake.
     $null = & $During

@@ -31,7 +31,7 @@ BeforeAll {
         $run.Healthy | Should -BeTrue
     }
 
-    # Pastes the command that ends an error's advice.
+    # Runs the command in the last line of an error's advice.
     function Invoke-Advice($Failure) { . ([scriptblock]::Create(($Failure.ErrorDetails.RecommendedAction -split "`n")[-1])) }
 
     function Edit-File($Path, $Pattern, $Replacement) {

@@ -1,5 +1,5 @@
 #requires -Version 7.4
-# What needs no hosts: the module itself, its help, and errors before anything is touched.
+# Tests that need no hosts: the module itself, its help, and errors that occur before any change.
 
 BeforeAll {
     . $PSScriptRoot/Lab.ps1

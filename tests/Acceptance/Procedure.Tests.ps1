@@ -1,5 +1,5 @@
 #requires -Version 7.4
-# The documented procedure, typed step by step. The tests build on one another, as the steps do.
+# The steps of the kubeadm guide, one at a time. Each test depends on the tests before it.
 
 BeforeAll {
     . $PSScriptRoot/Lab.ps1

@@ -5,8 +5,8 @@ using BenchmarkDotNet.Attributes;
 namespace EtcdHa.Benchmarks;
 
 /// <summary>
-/// CAs and certificate sets of three clusters of three members in a staging folder, against making as many bare RSA-2048 keys on
-/// all cores. Wanted: a ratio below 1.15. A key takes a random time, hence many of them and many iterations.
+/// Stages the CAs and certificates of three clusters of three members, compared with generating as many RSA-2048 keys on all cores. The
+/// target is a ratio below 1.15. Key generation takes a random time, so there are many keys and many iterations.
 /// </summary>
 [IterationCount(40)]
 [InvocationCount(1)]
@@ -29,7 +29,7 @@ public class CertificateBenchmarks
     {
         using RSA key = RSA.Create(2048);
 
-        // .NET makes the key when it is first looked at.
+        // .NET generates the key at its first use.
         return key.ExportSubjectPublicKeyInfo().Length;
     })));
 

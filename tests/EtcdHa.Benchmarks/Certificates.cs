@@ -2,10 +2,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>What New-EtcdCertificateSet does.</summary>
+/// <summary>Does the work of New-EtcdCertificateSet.</summary>
 internal static class Certificates
 {
-    /// <summary>Makes a cluster's CA and every member's set.</summary>
+    /// <summary>Creates a cluster's CA and the certificates of every member.</summary>
     public static async Task MakeAsync(EtcdTopology topology, string folder)
     {
         StagingFolder staging = new(folder);

@@ -3,12 +3,10 @@ using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Topologies to measure with.</summary>
+/// <summary>Topologies for the benchmarks.</summary>
 internal static class Clusters
 {
-    /// <summary>Clusters of three members, no two alike.</summary>
-    /// <param name="count">How many, up to 250.</param>
-    /// <param name="algorithm">Key algorithm.</param>
+    /// <summary>Up to 250 different clusters of three members.</summary>
     public static EtcdTopology[] OfThree(int count, EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.Rsa2048) =>
     [
         .. Enumerable.Range(0, count).Select(cluster => TopologyRules.Validate(new EtcdTopology

@@ -5,7 +5,7 @@ using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Writes a snapshot as large as wanted, of keys as Kubernetes has them: etcd itself would take minutes.</summary>
+/// <summary>Writes a snapshot of any size, with keys like those of Kubernetes. etcd itself would take minutes.</summary>
 internal sealed class LargeSnapshot : IDisposable
 {
     private const int PageLength = 4096;
@@ -52,7 +52,7 @@ internal sealed class LargeSnapshot : IDisposable
     {
         byte[] noise = RandomNumberGenerator.GetBytes(2 * ValueLength);
 
-        // The pages of a tree with its root last: their number is known before the first is written.
+        // The root page comes last, and the meta pages refer to it, so count the pages first.
         ulong pages = 3 + leaves;
         for (ulong level = leaves; level > 1; level = (level + ChildrenOnPage - 1) / ChildrenOnPage)
         {

@@ -6,7 +6,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Many hosts on this machine: sshd on as many loopback addresses, as the user who runs this. Gone when disposed.</summary>
+/// <summary>Simulates hosts with sshd on loopback addresses, as the current user. Disposing it stops sshd.</summary>
 internal sealed class LoopbackHosts : IDisposable
 {
     // sshd listens on 16 addresses at most.
@@ -23,13 +23,12 @@ internal sealed class LoopbackHosts : IDisposable
         Addresses = [.. Enumerable.Range(1, count).Select(i => string.Create(CultureInfo.InvariantCulture, $"127.1.0.{i}"))];
     }
 
-    /// <summary>The hosts.</summary>
     public IReadOnlyList<string> Addresses { get; }
 
     /// <summary>sshd's port on all of them.</summary>
     public int Port { get; }
 
-    /// <summary>Options by which ssh reaches them, and nothing of the user's own.</summary>
+    /// <summary>The options with which ssh reaches the hosts. They exclude the user's own configuration.</summary>
     public string[] SshOptions =>
     [
         "-F", "none", "-i", Path.Combine(_folder, "user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes",
@@ -38,8 +37,7 @@ internal sealed class LoopbackHosts : IDisposable
 
     private string KnownHosts => Path.Combine(_folder, "known_hosts");
 
-    /// <summary>Starts them.</summary>
-    /// <param name="count">How many, up to 254.</param>
+    /// <summary>Starts up to 254 hosts.</summary>
     public static async Task<LoopbackHosts> StartAsync(int count)
     {
         LoopbackHosts hosts = new(count);
@@ -66,7 +64,6 @@ internal sealed class LoopbackHosts : IDisposable
         }
     }
 
-    /// <summary>How the module reaches a host.</summary>
     public ResolvedSshTarget Target(string address) => new(
         address, Port, Environment.UserName, [Path.Combine(_folder, "user")], [KnownHosts], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30));
 

@@ -9,8 +9,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Benchmarks;
 
 /// <summary>
-/// Many hosts on loopback at the width of a cmdlet: connect to each and look at eight paths, against ssh with the same script at the same width.
-/// Tells time, how busy the machine was, and what an open session costs.
+/// Connects to many loopback hosts with the parallelism of a cmdlet and inspects eight paths on each, compared with ssh running a similar
+/// script. Reports the time, the machine's load, and the memory of an open session.
 /// </summary>
 internal static class ManyHosts
 {
@@ -21,7 +21,6 @@ internal static class ManyHosts
     private static readonly HostStep[] Steps =
         [.. Enumerable.Range(0, 8).Select(i => new FileStep($"/etc/kubernetes/pki/file{i}", default, HostStep.RootOwner, 0x180, "/etc/kubernetes/pki"))];
 
-    /// <summary>Measures and prints a table.</summary>
     public static async Task RunAsync()
     {
         using LoopbackHosts hosts = await LoopbackHosts.StartAsync(Hosts).ConfigureAwait(false);
@@ -62,7 +61,7 @@ internal static class ManyHosts
         return seconds;
     }
 
-    // Every session is open at once, after a command each: what stays is what they cost.
+    // Opens all sessions at once and runs one command in each. The memory that remains in use is their cost.
     private static async Task MeasureMemoryAsync(LoopbackHosts hosts)
     {
         (long managedBefore, long residentBefore) = Memory();
@@ -96,7 +95,7 @@ internal static class ManyHosts
         return (ticks.Sum() - ticks[3] - ticks[4], ticks.Sum());
     }
 
-    // What the module's look runs, near enough: eight paths, each with stat and checksum if it is there.
+    // Approximates the module's inspection: stat and a checksum for each of the eight paths that exists.
     private static string HostScript() => string.Concat(Steps.Select(step =>
         $"p={step.Target}; if [ -f \"$p\" ]; then stat -c '%U:%G|%a|%Y' -- \"$p\"; sha256sum < \"$p\"; else echo absent; fi\n"))
         + "id -un; id -gn; getent passwd \"$(id -un)\"\n";

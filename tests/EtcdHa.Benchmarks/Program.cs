@@ -8,7 +8,7 @@ using EtcdHa.Benchmarks.Scenarios;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Runs the benchmarks: all that can run here, those a filter names, or one of the tables that BenchmarkDotNet does not measure.</summary>
+/// <summary>Runs the BenchmarkDotNet benchmarks, the lab scenarios, or the measurement of many hosts.</summary>
 internal static class Program
 {
     private const string Help = """
@@ -38,7 +38,7 @@ internal static class Program
                 break;
         }
 
-        // In this process: a program generated beside it would have to restore packages first.
+        // Run in this process, because a generated benchmark project would have to restore packages first.
         ManualConfig config = ManualConfig.CreateEmpty()
             .AddJob(Job.Default.WithToolchain(InProcessEmitToolchain.Instance).WithWarmupCount(2))
             .AddColumnProvider(DefaultColumnProviders.Instance)

@@ -2,15 +2,11 @@ using System.Diagnostics;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Others' programs, the measure of ours.</summary>
+/// <summary>Runs the external programs that the module is compared with.</summary>
 internal static class Programs
 {
-    /// <summary>Runs a program to its end.</summary>
-    /// <param name="program">Such as <c>ssh</c>.</param>
-    /// <param name="input">What it reads.</param>
-    /// <param name="arguments">Its arguments.</param>
-    /// <returns>What it printed.</returns>
-    /// <exception cref="InvalidOperationException">It failed.</exception>
+    /// <summary>Runs a program with the given standard input, and returns its output.</summary>
+    /// <exception cref="InvalidOperationException">The program failed.</exception>
     public static async Task<string> RunAsync(string program, string input, params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(program, arguments)

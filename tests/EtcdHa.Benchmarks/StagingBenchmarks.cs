@@ -4,7 +4,9 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>The two staging steps of the page for one cluster of three members with P-256 keys. Wanted: under 50 ms warm.</summary>
+/// <summary>
+/// The two staging steps of the kubeadm guide, for three members with P-256 keys. The target is under 50 ms in a warm process.
+/// </summary>
 [IterationCount(40)]
 [InvocationCount(1)]
 public class StagingBenchmarks

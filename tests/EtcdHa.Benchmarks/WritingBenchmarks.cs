@@ -4,7 +4,7 @@ using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Benchmarks;
 
-/// <summary>Configurations and manifests of 100 clusters of three members, on one thread. Wanted: under 1 s.</summary>
+/// <summary>Writes the configurations and manifests of 100 clusters of three members on one thread. The target is under 1 s.</summary>
 [MemoryDiagnoser]
 public class WritingBenchmarks
 {

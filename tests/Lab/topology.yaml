@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../src/EtcdHa.Core/Configuration/Topology/etcd-topology.schema.json
-# The lab's three hosts. Kubernetes 1.33 is the newest whose etcd, 3.5, Debian carries. `lab up` copies this file beside the lab's keys
-# with the paths and the tag that hold there: the newest 3.5 of its images, which come from Debian's suites of that day.
+# The lab's three hosts. Kubernetes 1.33 is the newest version whose etcd, 3.5, Debian packages. `lab up` copies this file next to the lab's
+# keys, with that lab's paths and the tag of its newest 3.5 image. The images come from Debian's current suites.
 apiVersion: etcdha/v1
 kind: EtcdTopology
 kubernetesVersion: v1.33.13

@@ -1,7 +1,6 @@
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>What all scenarios work with: the module, a session that has used it before, the lab as <c>lab exec</c> describes it, and a
-/// folder that goes in the end.</summary>
+/// <summary>What all scenarios share: the module, a warm session, the lab that <c>lab exec</c> describes, and a temporary folder.</summary>
 internal sealed class Bench : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-benchmark-");
@@ -17,7 +16,7 @@ internal sealed class Bench : IDisposable
     public static IReadOnlyList<EtcdMember> Hosts
         => [.. Lab("HOSTS").Split(' ').Select(host => host.Split('=')).Select(host => new EtcdMember(host[0], host[1]))];
 
-    /// <summary>The kubeadm on the PATH; null: there is none.</summary>
+    /// <summary>The kubeadm on the PATH; null if there is none.</summary>
     public static string? Kubeadm
         => Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(p => Path.Combine(p, "kubeadm")).FirstOrDefault(File.Exists);
 

@@ -5,11 +5,13 @@ using System.Net.Sockets;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>A way to a host's sshd on which every byte is late, in both directions, and none is held up by those before it. Threads of
-/// its own: timers are too coarse.</summary>
+/// <summary>
+/// A proxy to a host's sshd that adds latency in both directions without limiting throughput. It uses its own threads, because timers are
+/// too coarse.
+/// </summary>
 internal sealed class DelayingProxy : IDisposable
 {
-    /// <summary>This machine in the lab's own network, where the hosts reach it, too.</summary>
+    /// <summary>This machine's address in the lab's network, which the hosts can reach too.</summary>
     public const string Address = "10.0.0.1";
 
     private readonly TcpListener _listener = new(IPAddress.Parse(Address), 0);
@@ -29,7 +31,7 @@ internal sealed class DelayingProxy : IDisposable
     private static Task OnThread(Action work)
         => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    // Ends with the listener.
+    // Ends when the listener is disposed.
     private async Task AcceptAsync(string host)
     {
         while (true)
@@ -44,7 +46,7 @@ internal sealed class DelayingProxy : IDisposable
         server.NoDelay = true;
         client.NoDelay = true;
 
-        // TCP's own handshake.
+        // Simulates the latency of the TCP handshake.
         await Task.Delay(_roundTrip);
         await server.ConnectAsync(host, 22);
         await Task.WhenAny(CarryAsync(client, server), CarryAsync(server, client));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>A cluster on some of the lab's hosts: its topology for the module, and the same way to the hosts for ssh.</summary>
+/// <summary>A cluster on some of the lab's hosts, with a topology for the module and an ssh_config that uses the same route.</summary>
 internal sealed class LabCluster : IDisposable
 {
     private readonly Bench _bench;
@@ -10,7 +10,7 @@ internal sealed class LabCluster : IDisposable
     private readonly DelayingProxy[] _proxies;
     private readonly string _algorithm;
 
-    /// <summary>With a round trip every SSH connection is so far away.</summary>
+    /// <summary>A round trip adds that latency to every SSH connection.</summary>
     public LabCluster(Bench bench, int members = 3, string algorithm = "ECDSA-P256", TimeSpan? roundTrip = null, int firstHost = 0)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(firstHost + members, Bench.Hosts.Count);
@@ -44,7 +44,7 @@ internal sealed class LabCluster : IDisposable
         Export-EtcdTopology {{Folder}}/etcd.yaml -Force
         """);
 
-    /// <summary>Hosts and workstation as before the procedure.</summary>
+    /// <summary>Returns the hosts and the workstation to their state before the installation.</summary>
     public async Task ResetAsync()
     {
         await RivalAsync("reset");
@@ -52,7 +52,7 @@ internal sealed class LabCluster : IDisposable
     }
 
     /// <summary>Runs a function of rivals.sh.</summary>
-    /// <returns>The milliseconds that it tells; 0 when it tells none.</returns>
+    /// <returns>The duration in milliseconds; 0 if the function is not timed.</returns>
     public async Task<double> RivalAsync(string function, string argument = "")
     {
         string reported = await Programs.RunAsync(

@@ -1,7 +1,8 @@
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>From hosts that are ready to a healthy cluster. The first election alone takes anything up to a second, so medians need their
-/// rounds.</summary>
+/// <summary>
+/// Builds a healthy cluster on prepared hosts. The first election alone takes up to a second, so a median needs several rounds.
+/// </summary>
 internal static class NewCluster
 {
     public const string Install = "Install-EtcdCluster -Confirm:$false";
@@ -59,7 +60,7 @@ internal static class NewCluster
         }
     }
 
-    /// <summary>As many new clusters in one pipeline as the lab has hosts for.</summary>
+    /// <summary>Installs several clusters in one pipeline, up to the number of hosts in the lab.</summary>
     public static async IAsyncEnumerable<Row> SeveralAsync(Bench bench)
     {
         foreach ((int count, int members) in ((int, int)[])[(1, 1), (3, 1), (7, 1), (2, 3)])
@@ -137,7 +138,7 @@ internal static class NewCluster
         }
     }
 
-    // With openssl in its place the page has less to do.
+    // Without kubeadm the guide is followed with openssl, which does less work, so the target does not apply.
     private static double? WithKubeadm(double target) => Bench.Kubeadm is null ? null : target;
 
     private static async Task<double> ColdAsync(Bench bench, LabCluster cluster, List<double> memory)

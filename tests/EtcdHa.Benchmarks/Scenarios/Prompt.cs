@@ -4,7 +4,7 @@ using System.Reflection;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>A real pwsh that is given one line after the other, and times each itself.</summary>
+/// <summary>A real pwsh process that runs one line at a time, and measures each line itself.</summary>
 internal sealed class Prompt : IDisposable
 {
     private const string AnswerPrefix = "answer: ";
@@ -23,7 +23,7 @@ internal sealed class Prompt : IDisposable
 
     private long _empty;
 
-    /// <summary>The most memory that it ever held beyond that of an empty pwsh, in MB.</summary>
+    /// <summary>The peak memory above that of an empty pwsh, in MB.</summary>
     public double Memory => (Peak() - _empty) >> 20;
 
     public static async Task<Prompt> StartAsync()
@@ -35,7 +35,7 @@ internal sealed class Prompt : IDisposable
     }
 
     /// <returns>Milliseconds.</returns>
-    /// <exception cref="InvalidOperationException">It wrote an error.</exception>
+    /// <exception cref="InvalidOperationException">The line wrote an error.</exception>
     public async Task<double> RunAsync(string line)
     {
         await _pwsh.StandardInput.WriteLineAsync(line.ReplaceLineEndings(" "));

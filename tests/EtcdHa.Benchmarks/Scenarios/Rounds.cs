@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>Rivals take turns, so that a machine with other work slows all of them alike.</summary>
+/// <summary>The rivals take turns, so that other load on the machine slows all of them equally.</summary>
 internal static class Rounds
 {
-    /// <returns>Of each rival the value of every round.</returns>
+    /// <returns>For each rival, its value in every round.</returns>
     public static async Task<List<double>[]> TakeAsync(int rounds, params Func<Task<double>>[] rivals)
     {
         List<double>[] values = [.. rivals.Select(_ => new List<double>())];

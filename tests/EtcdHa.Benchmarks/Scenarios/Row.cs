@@ -2,18 +2,18 @@ using System.Globalization;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>One measured thing, and what it is held against.</summary>
+/// <summary>One measurement, and the rival that it is compared with.</summary>
 /// <param name="What">What the module did.</param>
-/// <param name="Samples">One value a round.</param>
-/// <param name="Rival">Who did the same in the same rounds; null: nobody.</param>
-/// <param name="RivalSamples">Its values.</param>
+/// <param name="Samples">One value per round.</param>
+/// <param name="Rival">The manual procedure that did the same work in the same rounds; null if there is none.</param>
+/// <param name="RivalSamples">The rival's value in each round.</param>
 internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
 {
     public const string Heading = "| Scenario | EtcdHa | Compared with | Time | Ratio | Target |\n| --- | --: | --- | --: | --: | --- |";
 
     public string Unit { get; init; } = "ms";
 
-    /// <summary>The most that the ratio should be; without a rival the value.</summary>
+    /// <summary>The upper limit for the ratio, or for the value if there is no rival.</summary>
     public double? Target { get; init; }
 
     /// <summary>The reason that is printed if the target is missed.</summary>

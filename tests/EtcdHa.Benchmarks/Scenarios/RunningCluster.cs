@@ -1,6 +1,6 @@
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>What is done with a cluster that runs.</summary>
+/// <summary>The scenarios for a running cluster.</summary>
 internal static class RunningCluster
 {
     private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
@@ -64,7 +64,7 @@ internal static class RunningCluster
         await cluster.ResetAsync();
     }
 
-    /// <summary>A backup, checked byte by byte and against the members, and a real etcd started with it.</summary>
+    /// <summary>Takes a backup, verifies it against its checksum and the members, and starts a real etcd with it.</summary>
     public static async IAsyncEnumerable<Row> DrillAsync(Bench bench)
     {
         using LabCluster cluster = new(bench);
@@ -82,7 +82,9 @@ internal static class RunningCluster
         await cluster.ResetAsync();
     }
 
-    /// <summary>Each cluster has its own folder and its own connections, 20 ms away; behind all are the same three hosts.</summary>
+    /// <summary>
+    /// Each cluster has its own folder and its own connections with a round trip of 20 ms. All clusters use the same three hosts.
+    /// </summary>
     public static async IAsyncEnumerable<Row> ManyAsync(Bench bench)
     {
         LabCluster[] clusters = [.. Enumerable.Range(0, 100).Select(_ => new LabCluster(bench, roundTrip: TimeSpan.FromMilliseconds(20)))];

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>What an operator waits for, each beside its rival in the same run: a table in Markdown, and the same as JSON.</summary>
+/// <summary>
+/// Measures the commands that an operator waits for, each with its rival. Prints a Markdown table, and writes the rows as JSON.
+/// </summary>
 internal static class ScenarioRunner
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
@@ -33,9 +35,9 @@ internal static class ScenarioRunner
         ("Snapshot", Workstation.SnapshotAsync),
     ];
 
-    /// <param name="module">A module's manifest.</param>
-    /// <param name="file">Gets the JSON. The chart is written next to it.</param>
-    /// <param name="names">The scenarios; none: all.</param>
+    /// <param name="module">The module's manifest.</param>
+    /// <param name="file">The JSON file. The chart is written next to it.</param>
+    /// <param name="names">The scenarios; empty for all.</param>
     public static async Task RunAsync(string module, string file, string[] names)
     {
         if (names.Except(All.Select(s => s.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)

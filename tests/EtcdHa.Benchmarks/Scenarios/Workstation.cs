@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>What needs no host.</summary>
+/// <summary>The scenarios that need no host.</summary>
 internal static class Workstation
 {
     private const string Topology = "New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8";
@@ -46,7 +46,7 @@ internal static class Workstation
         }
     }
 
-    /// <summary>No cmdlet does only this: it is measured in this process.</summary>
+    /// <summary>Measured in this process, because no cmdlet does only this.</summary>
     public static async IAsyncEnumerable<Row> KnownHostsAsync(Bench bench)
     {
         string file = bench.NewPath(), key = File.ReadAllText(Bench.Lab("KEY") + ".pub").Trim();
@@ -67,7 +67,7 @@ internal static class Workstation
         LargeSnapshot.Write(path, 2L << 30);
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
-        // Linux forgets the peak that writing the file made.
+        // Reset the peak memory, which includes writing the file.
         File.WriteAllText("/proc/self/clear_refs", "5");
         long before = Environment.WorkingSet;
         List<double>[] took = await Rounds.TakeAsync(

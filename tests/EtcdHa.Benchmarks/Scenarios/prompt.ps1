@@ -1,4 +1,4 @@
-# Runs each line of its input, and answers with the milliseconds that took, or with its error.
+# Runs each line of its input, and prints the duration in milliseconds, or the error.
 $ErrorActionPreference = 'Stop'
 $WarningPreference = $ProgressPreference = 'SilentlyContinue'
 while ($line = [Console]::In.ReadLine()) {

@@ -1,7 +1,8 @@
 #!/bin/bash
-# What the module is measured against: rivals.sh FUNCTION, in a LabCluster's folder. What is timed prints its milliseconds.
-# HOSTS: NAME=ADDRESS …; KUBEADM: the program, or empty; ALGORITHM: of the keys, in kubeadm's words.
-# shellcheck disable=SC2029,SC2153  # commands are put together here; HOSTS is given
+# The manual procedures that the module is compared with. Run `rivals.sh FUNCTION` in the folder of a LabCluster. A timed function prints
+# its duration in milliseconds.
+# HOSTS is a list of NAME=ADDRESS. KUBEADM is the path of kubeadm, or empty. ALGORITHM is the key algorithm, as kubeadm names it.
+# shellcheck disable=SC2029,SC2153  # remote commands are expanded here on purpose; HOSTS comes from the environment
 set -eu
 read -ra hosts <<<"$HOSTS"
 names=("${hosts[@]%=*}") addresses=("${hosts[@]#*=}")
@@ -57,7 +58,7 @@ fill() { # MEGABYTES
     done
 }
 
-# What the hosts take themselves: all files are there, and the manifest waits beside its folder.
+# The baseline: the time that the hosts themselves need. All files are in place, and only the manifest remains to be moved.
 floor() {
     for name in "${names[@]}"; do
         ssh "$name" 'sudo systemctl stop kubelet; sudo tee /etc/kubernetes/etcd.yaml >/dev/null' <"etcd-staging/$name/etcd.yaml"
@@ -70,7 +71,7 @@ start_all() {
     healthy
 }
 
-# One argument changed on member after member, with the quorum guard's 5 s between them.
+# Changes one flag on each member in turn, and waits 5 s between members, as the quorum guard does.
 roll() { timed restart_each; }
 
 restart_each() {
@@ -191,7 +192,7 @@ restore_and_start() {
     healthy
 }
 
-# The page's way of a member's files, and a look at their checksums.
+# Copies each member's files as in the kubeadm guide, and then reads their checksums.
 copy() { timed copy_each; }
 
 copy_each() {
@@ -202,7 +203,7 @@ copy_each() {
     done
 }
 
-# The page is followed as root on its first host. The configurations are given to it, and without kubeadm the manifests, too.
+# Follows the kubeadm guide as root on the first host. The kubeadm configurations are prepared, and without kubeadm the manifests too.
 page() {
     for name in "${names[@]}"; do
         [ -z "$KUBEADM" ] || ssh "$name" 'test -e /opt/kubeadm || sudo install /dev/stdin /opt/kubeadm' <"$KUBEADM"

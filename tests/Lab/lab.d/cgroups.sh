@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# A cgroup for everything the lab starts: the record of which processes are the lab's own. It holds whatever happens to
-# the process that started them, so `down` after a killed `up` finds them all, and nothing else.
+# Every process of the lab starts in a cgroup. The cgroup outlives the process that created it, so `down` finds exactly the lab's processes
+# even after `up` was killed.
 
-# The hierarchies that can carry it: v1's named systemd hierarchy and unified beside it, or unified alone.
+# The hierarchies that can hold the lab's cgroup: the unified hierarchy, and the named systemd hierarchy of cgroup v1 if it exists.
 cgroup_roots() {
     awk '$3 == "cgroup2" || ($3 == "cgroup" && $4 ~ /name=systemd/) { print $2 }' /proc/mounts
 }
@@ -14,7 +14,7 @@ controller_roots() {
 
 cgroup_name() { echo "etcdha-lab-$LAB_NETNS${1:+/$1}"; }
 
-# join_cgroup NAME: this very process enters.
+# join_cgroup NAME: moves the current process into the cgroup.
 join_cgroup() {
     local root
     for root in $(cgroup_roots); do
@@ -23,7 +23,7 @@ join_cgroup() {
     done
 }
 
-# join_controllers HOST: this very process enters the host's own cgroup of every controller, so that each kubelet has its own kubepods.
+# join_controllers HOST: moves the current process into the host's cgroup of every controller, so that each kubelet has its own kubepods.
 join_controllers() {
     local root dir controller
     for root in $(controller_roots); do
@@ -42,7 +42,7 @@ join_controllers() {
     done
 }
 
-# cgroup_pids [NAME]: all processes in it and below, seen from any hierarchy.
+# cgroup_pids [NAME]: prints the processes in the cgroup and its children, from all hierarchies.
 cgroup_pids() {
     local root
     for root in $(cgroup_roots); do
@@ -53,7 +53,7 @@ cgroup_pids() {
 
 cgroup_is_empty() { [ -z "$(cgroup_pids "${1:-}")" ]; }
 
-# end_cgroup [NAME]: end what is left in it and take the directories away.
+# end_cgroup [NAME]: kills the remaining processes of the cgroup, and removes its directories.
 end_cgroup() {
     local pids root dir
     for _ in {1..50}; do
@@ -74,7 +74,7 @@ remove_cgroup_dirs() {
     [ ! -d "$1" ]
 }
 
-# in_build_box STAGE TARGET: run a build stage as the lab's own process, with mounts and processes that vanish with it.
+# in_build_box STAGE TARGET: runs a build stage in the lab's cgroup. Its mounts and processes disappear when it exits.
 in_build_box() {
     (
         join_cgroup build

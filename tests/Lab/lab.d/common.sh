@@ -1,16 +1,16 @@
 # shellcheck shell=bash
-# What every part of the lab uses: names, places, messages, the lock.
+# The names, paths, messages and locks that all parts of the lab use.
 # shellcheck disable=SC2034  # the other parts use them
 
-LAB_NETNS=${ETCDHA_LAB_NETNS:-etcdha}                      # the lab's name: another one makes a second lab beside the first
-LAB_HOME=${ETCDHA_LAB_HOME:-/var/cache/etcdha-lab}         # costly things: root file systems, disks of the hosts
-# What a test needs to know, gone after down.
+LAB_NETNS=${ETCDHA_LAB_NETNS:-etcdha}                      # the lab's name; another name starts a second lab
+LAB_HOME=${ETCDHA_LAB_HOME:-/var/cache/etcdha-lab}         # the cache: root file systems, and the hosts' disks
+# The keys and settings that tests read. `down` deletes them.
 LAB_STATE=${ETCDHA_LAB_STATE:-/run/etcdha-lab${ETCDHA_LAB_NETNS:+-$ETCDHA_LAB_NETNS}}
 LAB_MACHINES=$LAB_HOME/machines/$LAB_NETNS
-LAB_SUITE=trixie                                           # the hosts' Debian: podman 5.4 knows named probe ports
+LAB_SUITE=trixie                                           # the hosts' Debian; its podman 5.4 supports named probe ports
 LAB_MAX_HOSTS=9
 
-# Progress goes to standard error, so that `x=$(lab env)` and `lab exec` stay clean.
+# Progress goes to standard error, so that it does not mix with the output of `lab env` and `lab exec`.
 say() { printf 'lab %4ds  %s\n' "$SECONDS" "$*" >&2; }
 die() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 
@@ -18,8 +18,8 @@ need_root() {
     [ "$(id -u)" -eq 0 ] || die "needs root (namespaces, mounts, cgroups); run it as root"
 }
 
-# One command changes a lab at a time, and one lab builds at a time. Children close the descriptors (8 and 9), because a
-# lock held by an orphan of a killed `lab up` would keep `lab down` out.
+# Only one command changes a lab at a time, and only one lab builds at a time. Child processes close the descriptors 8 and 9, because an
+# orphan of a killed `lab up` would otherwise hold the lock and block `lab down`.
 take_lock() {
     mkdir -p "$LAB_HOME"
     exec 9>"$LAB_HOME/lock-$LAB_NETNS"
@@ -37,7 +37,7 @@ with_build_lock() {
     return $status
 }
 
-# try_for SECONDS COMMAND…: until it succeeds, or fail when the time is over.
+# try_for SECONDS COMMAND…: repeats the command until it succeeds. Fails at the timeout.
 try_for() {
     local end=$((SECONDS + $1))
     shift
@@ -47,7 +47,7 @@ try_for() {
     done
 }
 
-# A key for a cache entry: the content of the files that make it, and any further words.
+# hash_of PATH [WORD…]: prints a cache key from the content of the files below PATH, and from the words.
 hash_of() {
     { cd "$LAB_DIR" && find "$1" -type f -print0 | sort -z | xargs -0 sha256sum; printf '%s\n' "$@"; } | sha256sum | cut -c1-16
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What a host is, whichever driver runs it. State of a host: a folder under machines (its disk, its seed, its console).
+# The host functions that both drivers share. Each host has a folder below LAB_MACHINES with its disk, its seed and its console log.
 
 lab_hosts() { [ ! -e "$LAB_STATE/hosts" ] || cat "$LAB_STATE/hosts"; }
 lab_driver() { cat "$LAB_STATE/driver" 2>/dev/null; }
@@ -11,11 +11,11 @@ need_host() {
     grep -qx -- "${1:-none}" "$LAB_STATE/hosts" || die "no host '${1:-}'; the hosts are: $(lab_hosts | xargs)"
 }
 
-# A process of the host's own cgroup is alive: the host is on.
+# A host is on while its cgroup has a process.
 host_is_on() { ! cgroup_is_empty "$1"; }
 host_is_off() { cgroup_is_empty "$1"; }
 
-# start_host HOST: cable and power. Whatever an earlier life of it left goes first.
+# start_host HOST: kills the processes that are left from the host's last run, connects its network, and starts it.
 start_host() {
     local machine
     machine=$(machine_dir "$1")
@@ -24,7 +24,7 @@ start_host() {
     start_launcher "$1" "$machine/console.log"
 }
 
-# The launcher has a session of its own, so that a Ctrl+C at `lab up` does not reach the hosts.
+# The launcher has its own session, so that Ctrl+C during `lab up` does not reach the hosts.
 start_launcher() { # HOST CONSOLE
     setsid --fork unshare --mount --propagation slave \
         bash "$LAB_DIR/lab" __launch "$(lab_driver)" "$1" 9>&- </dev/null >>"$2" 2>&1
@@ -36,7 +36,7 @@ ssh_options() {
         -o ConnectTimeout=5 -o LogLevel=ERROR
 }
 
-# ssh_to HOST [COMMAND…]; with LAB_SSH_SOCKET over that shared connection, if it is open.
+# ssh_to HOST [COMMAND…]: uses the shared connection in LAB_SSH_SOCKET if that connection is open.
 ssh_to() {
     local options
     mapfile -t options < <(ssh_options)
@@ -48,7 +48,7 @@ ssh_to() {
 shared_ssh() { echo "$LAB_STATE/ssh-$1"; }
 close_shared_ssh() { ssh -F /dev/null -o "ControlPath=$(shared_ssh "$1")" -O exit "$1" 2>/dev/null || true; }
 
-# A login, not a port: sshd answers before the host lets users in.
+# Test a login, because sshd opens its port before the host allows logins.
 ssh_answers() { ssh_to "$1" true 9>&- </dev/null >/dev/null 2>&1; }
 
 wait_for_ssh() {
@@ -60,7 +60,7 @@ wait_for_ssh() {
 answers_or_died() { ssh_answers "$1" || { host_is_off "$1" && sleep 1 && host_is_off "$1"; }; }
 seconds_to_boot() { [ "$(lab_driver)" = uml ] && echo 120 || echo 60; }
 
-# make_seed HOST: the files in which this host differs from the others, as a tree to lay over the root file system.
+# make_seed HOST: creates the files in which this host differs from the others, as a tree to copy over the root file system.
 make_seed() {
     local seed user
     seed=$(machine_dir "$1")/seed.partial
@@ -82,7 +82,7 @@ make_seed() {
     mv "$seed" "$(machine_dir "$1")/seed"
 }
 
-# More names than hosts may be up: five members are planned from three.
+# List every possible host, because a test may plan five members while only three hosts are up.
 seed_names() {
     local number
     printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n'
@@ -91,7 +91,7 @@ seed_names() {
     done
 }
 
-# operator's password as a hash. perl is there wherever Debian is; its crypt() is libc's.
+# Puts the hash of operator's password into a shadow file. Every Debian system has perl, whose crypt() is that of libc.
 seed_password() {
     # shellcheck disable=SC2016  # perl's own variables
     perl -pe 'BEGIN { open my $f, "<", shift @ARGV or die; chomp($p = <$f>); @c = ("a".."z", 0..9);
@@ -99,7 +99,7 @@ seed_password() {
         "$LAB_STATE/operator-password"
 }
 
-# publish_keys: what tests need to log in: the hosts' true keys, taken from their own files.
+# Writes known_hosts and ssh_config for the tests. The host keys come from the hosts' own files.
 publish_keys() {
     local host
     for host in $(lab_hosts); do

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A network namespace with a bridge, and one cable a host. Nothing of it reaches the machine's own network.
+# A network namespace with a bridge and one link per host. It has no connection to the machine's own network.
 
 host_address() { echo "10.0.0.$((6 + ${1#infra}))"; }
 host_address6() { echo "fd00:10::$((6 + ${1#infra}))"; }
@@ -14,8 +14,8 @@ network_up() {
     remove_netns "$LAB_NETNS"
     ip netns add "$LAB_NETNS"
     ip -n "$LAB_NETNS" link set lo up
-    # An address of its own: else it is that of one of its cables, and a host whose cable is cut takes it along. The others would
-    # not reach this machine until they have asked for the new one.
+    # Give the bridge a fixed MAC address. Otherwise it takes the address of one of its links, and loses it when that link is deleted. The
+    # other hosts could then not reach this machine until they have resolved the new address.
     ip -n "$LAB_NETNS" link add br0 address 02:00:0a:00:00:01 type bridge forward_delay 0 mcast_snooping 0
     ip -n "$LAB_NETNS" link set br0 up
     ip -n "$LAB_NETNS" addr add 10.0.0.1/24 dev br0
@@ -24,13 +24,13 @@ network_up() {
 
 network_down() { remove_netns "$LAB_NETNS"; }
 
-# A name whose namespace is gone (an interrupted `ip netns add`) is still a file, perhaps with a mount on it.
+# An interrupted `ip netns add` can leave a file without a namespace, possibly with a mount on it.
 remove_netns() {
     [ -e "/run/netns/$1" ] || return 0
     ip netns delete "$1" 2>/dev/null || { umount -l "/run/netns/$1" 2>/dev/null || true; rm -f "/run/netns/$1"; }
 }
 
-# plug_veth HOST: a namespace for the host and a cable from the bridge to its eth0.
+# plug_veth HOST: creates the host's namespace, and a link from the bridge to its eth0.
 plug_veth() {
     local ns
     ns=$(host_netns "$1")
@@ -44,11 +44,11 @@ plug_veth() {
     ip -n "$LAB_NETNS" link set "$(cable "$1")" master br0 up
 }
 
-# unplug HOST: first the link, so that a dying host sends nothing more: peers must see silence, not a closed connection.
+# unplug HOST: deletes the link first, so that a dying host sends nothing more. Its peers must see a timeout, not a closed connection.
 unplug() {
     ip -n "$LAB_NETNS" link delete "$(cable "$1")" 2>/dev/null || true
     remove_netns "$(host_netns "$1")"
 }
 
-# Only the network changes for the command: same mounts (so `lab` works inside), same folder, its exit code.
+# Only the network changes. The command keeps the current folder and the mounts, so `lab` also works inside.
 inside_network() { nsenter --net="/run/netns/$LAB_NETNS" "$@"; }

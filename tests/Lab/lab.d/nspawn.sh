@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Driver nspawn: a container of systemd-nspawn a host. Fast; shares the machine's kernel, so a power cut loses no
-# unsynced write (the driver uml does).
+# The nspawn driver: each host is a systemd-nspawn container. It is fast. The hosts share the machine's kernel, so a power cut loses no
+# unsynced write, unlike with the uml driver.
 
-# The hosts' disks lie in memory: a power cut loses nothing here anyway, and members on one slow disk would wait for each other.
+# The hosts' disks are in memory, because members on one slow disk would wait for each other. A power cut loses no data here anyway.
 nspawn_prepare() {
     install_tools systemd-nspawn:systemd-container mountpoint:util-linux
     mkdir -p "$LAB_MACHINES"
@@ -11,7 +11,8 @@ nspawn_prepare() {
 
 nspawn_plug() { plug_veth "$1"; }
 
-# The disk: an overlay over the root file system, but plain directories for the container runtime, whose own overlay cannot lie on one.
+# The disk is an overlay on the root file system. The container runtime gets a plain directory, because its own overlay cannot be on another
+# overlay.
 nspawn_create() { # HOST
     local machine
     machine=$(machine_dir "$1")
@@ -27,7 +28,7 @@ nspawn_create() { # HOST
     mv "$machine/disk.partial" "$machine/disk"
 }
 
-# Podman's storage: one copy for all hosts, and links for the files of images, to which nothing ever writes in place.
+# Copies podman's storage. All hosts share the image files through hard links, because nothing modifies those files in place.
 copy_storage() { # FROM TO
     local part shared=$LAB_MACHINES/images
     [ -d "$shared" ] || { cp -a "$1/storage/overlay" "$shared.partial" && mv "$shared.partial" "$shared"; }
@@ -40,7 +41,8 @@ copy_storage() { # FROM TO
     done
 }
 
-# In the launcher's process, in its own mount namespace. With --keep-unit nspawn leaves a reboot to who started it: 133.
+# Runs in the launcher's process, in its own mount namespace. With --keep-unit, nspawn exits with 133 when the host reboots, and the caller
+# must start it again.
 launch_nspawn() { # HOST
     local disk layers status=133 storage=/var/lib/containers unified=1 boot=()
     disk=$(machine_dir "$1")/disk layers=$(cat "$LAB_STATE/rootfs")
@@ -51,7 +53,7 @@ launch_nspawn() { # HOST
         # Where the machine has its controllers in cgroup v1, a host with cgroup v2 would have none.
         [ -z "$(controller_roots)" ] || unified=0 boot=(SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 systemd.unified_cgroup_hierarchy=0)
     fi
-    # nspawn's locks and mount points for machined, which is not told: on a file system that goes with the host.
+    # nspawn creates locks and mount points for machined, although the host is not registered. A tmpfs makes them disappear with the host.
     mkdir -p /run/systemd/nspawn
     mount -t tmpfs tmpfs /run/systemd/nspawn
     mount -t overlay overlay -o "lowerdir=$layers,upperdir=$disk/upper,workdir=$disk/work" "$disk/root"
@@ -66,7 +68,7 @@ launch_nspawn() { # HOST
     done
 }
 
-# nspawn passes its own SIGTERM on as the kill signal, which systemd in the host takes as: power off.
+# On SIGTERM, nspawn sends the --kill-signal to the host, whose systemd then powers off.
 nspawn_off() { # HOST
     local pid
     pid=$(nspawn_pid "$1")
@@ -77,12 +79,12 @@ nspawn_cut() { # HOST
     local pid
     unplug "$1"
     pid=$(nspawn_pid "$1")
-    # The one child of nspawn is the host's first process; the kernel ends all others with it.
+    # The only child of nspawn is the host's init process. When it dies, the kernel kills all other processes of the host.
     # shellcheck disable=SC2046  # a list of numbers
     [ -z "$pid" ] || kill -KILL $(cat "/proc/$pid/task/$pid/children") 2>/dev/null || true
 }
 
-# nspawn itself; its helpers, of higher numbers, are gone once the host runs.
+# Prints the process ID of nspawn itself. Its helpers have higher IDs, and have exited once the host runs.
 nspawn_pid() { # HOST
     local pid
     for pid in $(cgroup_pids "$1"); do

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Programs of this machine the lab needs. They come by apt from the machine's own sources.
+# Installs the programs that the lab needs on this machine, with apt and the machine's own sources.
 
-# The lab runs where Debian's packages are; elsewhere it says what is missing.
+# install_tools PROGRAM:PACKAGE…: installs the missing programs. Without apt, the error lists them.
 install_tools() {
     local missing=() pair
     for pair in "$@"; do
@@ -16,8 +16,8 @@ install_tools() {
     apt_install "${missing[@]}" || die "apt-get could not install ${missing[*]}; see $LAB_HOME/apt.log"
 }
 
-# Login shells that users of real hosts have, and programs that tests compare with. Without one its tests are skipped, so a
-# mirror that lacks one is no reason to stop. sshd is for throw-away servers of the tests; its service is not started.
+# The login shells that users of real hosts have, and the programs that tests compare with. A failed installation is not an error, because
+# tests skip themselves without their program. sshd is for the tests' temporary servers, so its service is not started.
 TEST_TOOLS='fish:fish tcsh:tcsh zsh:zsh busybox:busybox sshd:openssh-server ssh-keygen:openssh-client openssl:openssl shellcheck:shellcheck
     zip:zip unzip:unzip zstd:zstd xz:xz-utils'
 
@@ -34,7 +34,7 @@ quietly() {
     "$@" 8>&- 9>&- </dev/null >>"$LAB_HOME/apt.log" 2>&1
 }
 
-# The mirror of the machine's own apt sources, whatever form they have: the first one that carries a whole Debian suite.
+# Prints the first mirror in the machine's apt sources that has a complete Debian suite. This works with both formats of sources.
 debian_mirror() {
     # shellcheck disable=SC2016  # apt's own variables
     apt-get indextargets --format '$(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 2>/dev/null |
@@ -49,21 +49,21 @@ debian_keyring() {
     return 1
 }
 
-# How the machine reaches its mirror (proxies, leniency about dates) holds for the lab's downloads as well.
+# The lab's downloads use the machine's apt settings, such as proxies and date checks.
 machine_apt_options() {
     apt-config dump | grep -E '^Acquire::(http|https|ftp|Check|Retries)' || true
 }
 
 # shellcheck disable=SC2034  # KEYRING is for base.sh and images.sh
-# need_debian: sets MIRROR and KEYRING, or says what is missing.
+# Sets MIRROR and KEYRING. Fails if the machine has no Debian mirror.
 need_debian() {
     MIRROR=$(debian_mirror)
     [ -n "$MIRROR" ] || die "no Debian suite with component main in this machine's apt sources; the hosts are made from one"
     KEYRING=$(debian_keyring) || { apt_install debian-archive-keyring; KEYRING=$(debian_keyring); }
 }
 
-# Packages of any suite, as <directory>/debs and unpacked in <directory>/all, by an apt with a state of its own: the
-# machine's sources and lists stay as they are.
+# Downloads packages of any suite to DIRECTORY/debs, and unpacks them in DIRECTORY/all. apt gets its own state, so the machine's sources and
+# package lists do not change.
 fetch_packages() { # SUITE DIRECTORY PACKAGE…
     local apt=$2/apt deb
     mkdir -p "$apt"/{lists/partial,archives/partial,etc,none} "$2/debs"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The commands.
+# The commands of the lab script.
 
-# Root in a container usually lacks some of these. Each attempt ends with its own namespaces, and leaves nothing behind.
+# Root in a container usually lacks some of these rights. Each check uses its own namespaces, and leaves nothing behind.
 verb_check() {
     local capability root
     unshare --mount --net --pid --uts --ipc --fork --mount-proc true 2>/dev/null || die "this machine does not allow new namespaces"
@@ -52,7 +52,7 @@ verb_up() {
     say "$count hosts answer ssh"
 }
 
-# A copy of topology.yaml that is true of this lab.
+# Copies topology.yaml, with the paths, the image tag and the Kubernetes version of this lab.
 write_topology() {
     local tag
     tag=$(sed -n 's,^registry\.k8s\.io/etcd:\(3\.5\..*\),\1,p' "$(cat "$LAB_STATE/rootfs")/usr/lib/etcdha-lab/images" | sort -V | tail -n 1)
@@ -60,7 +60,7 @@ write_topology() {
     ! lab_is_real || sed -i "s,^kubernetesVersion: .*,kubernetesVersion: $(cat "$(cat "$LAB_STATE/kubernetes")/usr/lib/etcdha-lab/kubernetes-version")," "$LAB_STATE/topology.yaml"
 }
 
-# Already there, and made of today's files: nothing to do.
+# Succeeds if enough hosts are already up, and all hosts accept an SSH login.
 up_is_complete() { # COUNT
     local host
     [ "$(lab_hosts | wc -l)" -ge "$1" ] && [ -e "$LAB_STATE/complete" ] || return 1
@@ -82,7 +82,7 @@ bring_up() { # COUNT DRIVER KUBELET
     make_credentials
     network_up
     for ((number = 0; number < $1; number++)); do hosts+=("infra$number"); done
-    # Shrinking is `down` and `up`: members of a cluster do not go by the way.
+    # Keep the existing hosts, because they may run members. Removing hosts takes `down` and `up`.
     for host in $(lab_hosts); do [[ " ${hosts[*]} " == *" $host "* ]] || hosts+=("$host"); done
     printf '%s\n' "${hosts[@]}" >"$LAB_STATE/hosts"
     for host in "${hosts[@]}"; do
@@ -101,7 +101,7 @@ power_on() { # HOST
     start_host "$1"
 }
 
-# The root file system of the running lab stays the one it was started with, whatever happens to these files meanwhile.
+# A running lab keeps the root file system that it was started with, even if these scripts change.
 pick_rootfs() {
     ROOTFS=$(cat "$LAB_STATE/rootfs" 2>/dev/null || true)
     [ -d "$ROOTFS" ] && return
@@ -110,7 +110,7 @@ pick_rootfs() {
     echo "$ROOTFS" >"$LAB_STATE/rootfs"
 }
 
-# One client key for all users of all hosts, and one password, new with every lab.
+# Each lab gets one new client key for all users of all hosts, and one new password.
 make_credentials() {
     [ -e "$LAB_STATE/id_ed25519" ] || ssh-keygen -q -t ed25519 -N '' -C "etcdha lab" -f "$LAB_STATE/id_ed25519"
     [ -e "$LAB_STATE/operator-password" ] ||
@@ -234,14 +234,14 @@ verb_exec() {
     inside_network "$@"
 }
 
-# PowerShell inside the lab's network: a prompt, or what pwsh's own arguments name. The checkout is a module that PowerShell finds by name.
+# Starts PowerShell inside the lab's network, with a prompt or with the given arguments. The checkout is on the module path.
 verb_pwsh() {
     local home
     need_lab
     built ../../bin EtcdHa.dll >/dev/null
     mkdir -p "$LAB_STATE/modules"
     ln -sfn "$(realpath "$LAB_DIR/../..")" "$LAB_STATE/modules/EtcdHa"
-    # Found, and on first use downloaded, outside the lab's network. pwsh itself gets the signals, not the tool that started it.
+    # Find pwsh outside the lab's network, because its first use downloads it. Then run it directly, so that it receives signals.
     home=$(cd "$LAB_DIR" && POWERSHELL_TELEMETRY_OPTOUT=1 dotnet tool exec -y PowerShell -- -NoProfile -Command '$PSHOME')
     [ $# -gt 0 ] || set -- -NoLogo -NoExit -Command 'Import-Module EtcdHa'
     PSModulePath=$LAB_STATE/modules POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off verb_exec dotnet exec "$home/pwsh.dll" "$@"
@@ -251,7 +251,7 @@ built() { # FOLDER FILE
     find "$LAB_DIR/$1" -name "$2" 2>/dev/null | grep -m 1 . || die "$2 is not built; first: dotnet build"
 }
 
-# A command under the poller and the writer of the lab's tests (ClusterWatch.cs), which tell afterwards what they saw.
+# Runs a command under the health checks and writes of ClusterWatch.cs, and prints their report afterwards.
 verb_watch() {
     local staging=${1:-} tests
     { [ -d "$staging" ] && [ "${2:-}" = -- ] && [ $# -gt 2 ]; } || die "lab watch: a cluster's staging folder, --, a command"
@@ -259,7 +259,7 @@ verb_watch() {
     verb_exec dotnet exec "$tests" watch "$staging" "${@:3}"
 }
 
-# How long the hosts' kubelets take: as in life, or for many tests in a short time.
+# Sets the delays of the stand-in kubelets: those of a real kubelet, or short ones for fast tests.
 verb_pace() {
     local host
     need_lab
@@ -342,7 +342,7 @@ verb_reset() {
     need_lab
     take_lock
     ! lab_is_real || { reinstall_hosts; return; }
-    write_topology # without the ID of the cluster that was built with it
+    write_topology # removes the ID of the previous cluster
     inside_network nft flush ruleset
     for host in $(lab_hosts); do
         host_is_on "$host" || start_host "$host"
