@@ -149,7 +149,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
 
         // The operator may have compressed or unpacked the snapshot. The size of a file that the operator compressed is not recorded.
         bool isSizeKnown = compression == backup.Snapshot.Compression || compression == EtcdCompression.None;
-        backup = backup with { CompressedLength = compression == EtcdCompression.None ? null : isSizeKnown ? backup.Length : length };
+        long compressedLength = isSizeKnown ? backup.Length : length;
+        backup = backup with { CompressedLength = compression == EtcdCompression.None ? null : compressedLength };
         bool hasChanged = isSizeKnown && (isEncrypted ? !CanHold(length, backup) : length != backup.Length);
         EtcdSnapshotFinding[] findings = hasChanged
             ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup's recorded size is {backup.Length} bytes")]
@@ -197,7 +198,11 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static void Delete(EtcdBackup backup) => Guard(backup.Path, path =>
     {
         var files = new BackupFiles(path);
-        files.Variants.ToList().ForEach(variant => FileRetry.Delete(variant));
+        foreach (string variant in files.Variants)
+        {
+            FileRetry.Delete(variant);
+        }
+
         return DeleteFolder(files.Folder);
     });
 

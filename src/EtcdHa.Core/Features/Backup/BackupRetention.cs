@@ -50,8 +50,14 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     {
         // A backup that has the snapshot of another cluster is not in the group, but still shows that this cluster has lost data.
         IEnumerable<EtcdBackup> marked = all.Where(b => b.IsAfterDataLoss && b.ClusterUid == ClusterIdentity.Of(cluster[0]).Name);
-        if (cluster.Concat(marked).Where(b => b.HasLeader && b.Time < Now.AddHours(1)).MaxBy(b => b.Time) is not { } last
-            || all.Any(b => b.ClusterId == last.ClusterId && b.Time > last.Time && b.ClusterUid != (last.ClusterUid ?? b.ClusterUid)))
+        if (cluster.Concat(marked).Where(b => b.HasLeader && b.Time < Now.AddHours(1)).MaxBy(b => b.Time) is not { } last)
+        {
+            return null;
+        }
+
+        bool isLossAccepted =
+            all.Any(b => b.ClusterId == last.ClusterId && b.Time > last.Time && b.ClusterUid != (last.ClusterUid ?? b.ClusterUid));
+        if (isLossAccepted)
         {
             return null;
         }
@@ -80,7 +86,15 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         ];
 
         bool IsReliable(EtcdBackup backup)
-            => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
+        {
+            if (!known.TryGetValue(backup.Path, out bool isReliable))
+            {
+                isReliable = backup.IsVerified && isIntact(backup);
+                known[backup.Path] = isReliable;
+            }
+
+            return isReliable;
+        }
 
         // Prefers the newest intact backup of each period. Otherwise a damaged backup could be kept while intact ones are deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)

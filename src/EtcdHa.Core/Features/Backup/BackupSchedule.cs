@@ -73,16 +73,26 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
 
         EtcdTopology recorded = Record(context.Topology, schedule);
-        IEnumerable<EtcdMember> failed = schedule.Copy is null ? []
-            : (await ObserveAsync(recorded, context.Hosts, context.Clock, cancellationToken)).Hosts
-                .Where(h => h.CopyError is not null && members.Any(m => m.Name == h.Member.Name)).Select(h => h.Member);
+        IEnumerable<EtcdMember> failed = [];
+        if (schedule.Copy is not null)
+        {
+            EtcdBackupSchedule status = await ObserveAsync(recorded, context.Hosts, context.Clock, cancellationToken);
+            failed = status.Hosts.Where(h => h.CopyError is not null && members.Any(m => m.Name == h.Member.Name)).Select(h => h.Member);
+        }
+
         await RunNowAsync([.. changed.UnionBy(failed, m => m.Name)], schedule, context.Events, cancellationToken);
         return recorded;
     }
 
     /// <summary>Reports each host that lacks a program or the credentials for the copy command. Changes nothing.</summary>
-    public Task CheckCopyAsync(IEnumerable<EtcdMember> members, EtcdBackupCopySettings? copy, CancellationToken cancellationToken)
-        => copy is null ? Task.CompletedTask : context.ForEachHostAsync(members, async (member, token) =>
+    public async Task CheckCopyAsync(IEnumerable<EtcdMember> members, EtcdBackupCopySettings? copy, CancellationToken cancellationToken)
+    {
+        if (copy is null)
+        {
+            return;
+        }
+
+        await context.ForEachHostAsync(members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
             if (await session.QueryAsync(BackupCopy.Problem(copy), token) is { } problem)
@@ -90,6 +100,7 @@ internal sealed class BackupSchedule(ClusterContext context)
                 throw new EtcdHostException(problem.Id, session.HostName, problem.Reason) { Subject = member };
             }
         }, cancellationToken);
+    }
 
     /// <summary>
     /// Removes the timers and the script, but no backup. The returned topology keeps its schedule until no host has a timer.
@@ -229,13 +240,19 @@ internal sealed class BackupSchedule(ClusterContext context)
     // A backup dated more than an hour ahead was taken with a wrong clock. It counts as the latest only if the host has no other.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
-        EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing
-            : found.HasFailed ? EtcdBackupScheduleState.Failing
-            : found.CopyError is not null ? EtcdBackupScheduleState.CopyFailing
-            : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsEnabled ? "the backup timer is not running"
-            : state == EtcdBackupScheduleState.CopyFailing ? found.CopyError!
-            : found.StatusMessage ?? "the backup has not run yet";
+        EtcdBackupScheduleState state = found switch
+        {
+            { IsEnabled: false } => EtcdBackupScheduleState.Missing,
+            { HasFailed: true } => EtcdBackupScheduleState.Failing,
+            { CopyError: not null } => EtcdBackupScheduleState.CopyFailing,
+            _ => EtcdBackupScheduleState.Ok,
+        };
+        string reason = state switch
+        {
+            EtcdBackupScheduleState.Missing => "the backup timer is not running",
+            EtcdBackupScheduleState.CopyFailing => found.CopyError!,
+            _ => found.StatusMessage ?? "the backup has not run yet",
+        };
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {

@@ -47,10 +47,14 @@ internal static class BackupTimerInstaller
 
     private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
     {
-        string reason = !found.IsEnabled ? "the systemd backup timer is not running or not enabled"
-            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "the backup script or its systemd unit files are out of date"
-            : !found.IsLoaded ? "systemd has not loaded the unit files of the backup timer"
-            : "";
+        bool areFilesOutdated = files.Any(c => c.Change != EtcdChange.Unchanged);
+        string reason = found switch
+        {
+            { IsEnabled: false } => "the systemd backup timer is not running or not enabled",
+            _ when areFilesOutdated => "the backup script or its systemd unit files are out of date",
+            { IsLoaded: false } => "systemd has not loaded the unit files of the backup timer",
+            _ => "",
+        };
         EtcdChange change = reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted;
         var timer = new UnitStep(BackupUnits.Timer, [], "") { Effect = StepEffect.None };
         return [.. files, new(timer, BackupUnits.Timer, null, change, reason)];

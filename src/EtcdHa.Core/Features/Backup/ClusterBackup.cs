@@ -94,29 +94,33 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         ScheduledBackup? last = newest.Select(f => f.Backup)
             .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
-        List<EtcdBackup> there = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
+        List<EtcdBackup> downloaded = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
         HostFiles? files = null;
         BackedUpCluster? cluster = null;
-        int good = 0;
+        int verified = 0;
         void Report(EtcdBackup backup)
         {
-            good += backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? 1 : 0;
+            if (backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified)
+            {
+                verified++;
+            }
+
             onDownloaded(backup);
         }
 
         foreach ((EtcdMember member, ScheduledBackup backup) in newest)
         {
-            if (good >= count && backup != last)
+            if (verified >= count && backup != last)
             {
                 continue;
             }
 
             // Skip a backup that was already downloaded. The copy's revision can be higher, because the host's backup has its revision from
             // its file name, which is chosen before the snapshot is taken.
-            if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
+            if (downloaded.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsTruncated(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
-                there.Remove(known);
+                downloaded.Remove(known);
                 context.Events.Verbose($"{backup.Path} on {member} was already downloaded: {known.Path}");
                 Report(known);
                 continue;
@@ -147,7 +151,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             Report(copy);
         }
 
-        static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
+        static bool IsTruncated(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
     // An unusable client certificate is only a warning, because a download needs no access to etcd.
@@ -265,7 +269,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string name = SnapshotName + SnapshotArchive.ExtensionOf(backup.Snapshot.Compression);
-        (string snapshot, string target) = (Path.Combine(part, name), files.PathOf(backup.Snapshot.Compression));
+        string snapshot = Path.Combine(part, name);
+        string target = files.PathOf(backup.Snapshot.Compression);
         try
         {
             BackupFiles.WriteMetadata(part, backup, found.Ca, found.Manifests);
@@ -286,14 +291,14 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     private EtcdQuorumMember[] OrderSources(BackedUpCluster cluster)
     {
         ClusterView view = cluster.View;
-        EtcdQuorumMember[] able =
+        EtcdQuorumMember[] usable =
         [
             .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
                 .OrderByDescending(m => cluster.HasKeptData(m.Member!))
                 .ThenByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
                 .ThenByDescending(m => m.Health?.RaftAppliedIndex),
         ];
-        if (able.Length == 0)
+        if (usable.Length == 0)
         {
             string why = view.StatusRefusal ?? string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("no member reported its status"));
             throw new EtcdClusterException(EtcdError.SnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
@@ -305,7 +310,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 $"The etcd alarm {alarm} is active. The alarm will also be active in a cluster restored from this backup.");
         }
 
-        return able;
+        return usable;
     }
 
     private async Task<EtcdBackup> SaveAsync(
@@ -333,8 +338,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
             try
             {
-                void Report(long came, long all) => context.Events.Progress(
-                    member, came < all ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
+                void Report(long received, long all) => context.Events.Progress(
+                    member, received < all ? $"{EtcdHealthText.Size(received)} of {EtcdHealthText.Size(all)}" : "Checking the snapshot");
                 EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
                     context.Etcd, context.Topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot =
@@ -344,8 +349,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 // Try the next member if the snapshot is damaged, or if its data differs from the others'. The second case needs three
                 // healthy members, because fewer cannot form a majority that shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
-                if (i + 1 < order.Length
-                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
+                bool hasNext = i + 1 < order.Length;
+                bool isNextHealthy = hasNext && order[i + 1].ServingState == EtcdServingState.Serving;
+                bool isDamaged = snapshot.Findings.Count > 0;
+                if ((isDamaged && hasNext) || (isAnotherBetter && isNextHealthy))
                 {
                     FileRetry.Delete(path);
                     continue;
@@ -372,7 +379,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         string path = Path.Combine(folder, SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
-        void Report(long came) => context.Events.Progress(member, $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(source.Length)}");
+        void Report(long received)
+            => context.Events.Progress(member, $"{EtcdHealthText.Size(received)} of {EtcdHealthText.Size(source.Length)}");
         string? sha256 = null;
         await SnapshotFile.WriteAsync(
             path, async file => sha256 = await source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);

@@ -91,8 +91,12 @@ internal static class EncryptedSnapshot
         {
             X509Certificate certificate = new X509CertificateParser().ReadCertificate(File.ReadAllBytes(path))
                 ?? throw new CertificateException("the file contains no certificate");
-            return certificate.GetPublicKey() is RsaKeyParameters
-                ? certificate : throw new CertificateException("the certificate's key is not RSA, and only RSA keys are supported");
+            if (certificate.GetPublicKey() is not RsaKeyParameters)
+            {
+                throw new CertificateException("the certificate's key is not RSA, and only RSA keys are supported");
+            }
+
+            return certificate;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
         {
@@ -169,7 +173,8 @@ internal static class EncryptedSnapshot
         while (await from.ReadAsync(buffer, cancellationToken) is > 0 and int read)
         {
             await to.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-            progress(done += read);
+            done += read;
+            progress(done);
         }
     }
 

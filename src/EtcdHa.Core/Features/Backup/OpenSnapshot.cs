@@ -10,7 +10,11 @@ internal sealed class OpenSnapshot : IDisposable
     private EtcdSnapshotFinding? _damage;
 
     private OpenSnapshot(string path, FileStream content, EtcdCompression compression)
-        => (_path, Content, _compression) = (path, content, compression);
+    {
+        _path = path;
+        Content = content;
+        _compression = compression;
+    }
 
     /// <summary>The uncompressed snapshot.</summary>
     public FileStream Content { get; }
@@ -34,7 +38,8 @@ internal sealed class OpenSnapshot : IDisposable
                 return Unpack(path, file, SnapshotArchive.CompressionOf(head), cancellationToken);
             }
 
-            (OpenSnapshot plain, file) = (new(path, file, EtcdCompression.None), null);
+            OpenSnapshot plain = new(path, file, EtcdCompression.None);
+            file = null;
             return plain;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -114,7 +119,8 @@ internal sealed class OpenSnapshot : IDisposable
                 });
             }
 
-            (OpenSnapshot unpacked, open) = (open, null);
+            OpenSnapshot unpacked = open;
+            open = null;
             return unpacked;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -37,11 +37,18 @@ internal static class SafetySnapshot
         // An earlier snapshot may be the best copy of data that the cluster has lost.
         Dictionary<EtcdMember, UidKey> content = new() { [source] = new(saved.ClusterUid, DataPosition.Of(saved).Revision) };
         bool isAfterLoss = context.Guard?.Facts.History.LossOf(rows.First(row => row.Member == source).ClusterId, content) is not null;
-        path = isAfterLoss ? SafetySnapshots.MarkAfterLoss(path) : path;
-        context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
-        foreach (string old in isAfterLoss ? [] : snapshots.Prune(path, keep))
+        if (isAfterLoss)
         {
-            context.Events.Verbose($"{old}: {EtcdChange.Removed}");
+            path = SafetySnapshots.MarkAfterLoss(path);
+        }
+
+        context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
+        if (!isAfterLoss)
+        {
+            foreach (string old in snapshots.Prune(path, keep))
+            {
+                context.Events.Verbose($"{old}: {EtcdChange.Removed}");
+            }
         }
 
         return saved with { Path = path };

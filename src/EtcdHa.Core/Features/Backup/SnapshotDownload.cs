@@ -29,9 +29,13 @@ internal static class SnapshotDownload
                 // Read the file back, so that the checksum is verified against the bytes on disk.
                 using FileStream file = File.OpenRead(part);
                 saved = SnapshotReader.Read(file, path, cancellationToken);
-                return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.ChecksumMismatch) ? Task.CompletedTask
-                    : throw new EtcdClusterException(
+                if (saved.Findings.Any(f => f.Fault <= EtcdSnapshotFault.ChecksumMismatch))
+                {
+                    throw new EtcdClusterException(
                         EtcdError.SnapshotCorrupt, member, "the downloaded file does not match the checksum that etcd sent");
+                }
+
+                return Task.CompletedTask;
             });
         return saved!;
     }

@@ -63,13 +63,18 @@ internal static class SnapshotVerifier
         }
 
         bool isAhead = newest?.LatestRevision < revision || newest?.CompactRevision < snapshot.CompactRevision;
-        return snapshot with
+        if (isAhead || (others > 0 && !areFew))
         {
-            HashCheck = isAhead || (others > 0 && !areFew) ? EtcdSnapshotHashCheck.Mismatch
-                : hashes.Length > 0 ? EtcdSnapshotHashCheck.Match
-                : newest?.CompactRevision >= revision ? EtcdSnapshotHashCheck.Compacted
-                : EtcdSnapshotHashCheck.Unknown,
-        };
+            return snapshot with { HashCheck = EtcdSnapshotHashCheck.Mismatch };
+        }
+
+        if (hashes.Length > 0)
+        {
+            return snapshot with { HashCheck = EtcdSnapshotHashCheck.Match };
+        }
+
+        bool isCompacted = newest?.CompactRevision >= revision;
+        return snapshot with { HashCheck = isCompacted ? EtcdSnapshotHashCheck.Compacted : EtcdSnapshotHashCheck.Unknown };
     }
 
     /// <summary>Starts a temporary etcd from a snapshot on a member's host, and checks the data that it serves.</summary>
@@ -89,9 +94,9 @@ internal static class SnapshotVerifier
         using var open = OpenSnapshot.Of(snapshot.Path, cancellationToken);
         FileStream file = open.Content;
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
-        void Describe(long came) => events.Progress(
+        void Describe(long sent) => events.Progress(
             member,
-            came < file.Length ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(file.Length)}" : "Starting etcd with the snapshot");
+            sent < file.Length ? $"{EtcdHealthText.Size(sent)} of {EtcdHealthText.Size(file.Length)}" : "Starting etcd with the snapshot");
         BootedSnapshot booted = await new SnapshotBoot(session, topology, member).RunAsync(
             file, snapshot.Sha256, hasChecksum: snapshot.Findings.Count == 0, Describe, cancellationToken);
         return new()

@@ -40,14 +40,16 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override Task<RotationState> ObserveAsync(CancellationToken cancellationToken) => Rotator.ObserveAsync(cancellationToken);
 
-    protected override ProcedurePlan Plan(RotationState state) => new(
-        state.IsCleanupOnly ? $"Finish the CA rotation of {Topology}"
-            : request.IsRollback ? $"Roll back the CA rotation of {Topology}"
-            : $"Replace the certificate authority of {Topology}",
-        PhasesOf(state))
+    protected override ProcedurePlan Plan(RotationState state)
     {
-        Lock = state.IsCleanupOnly ? ProcedurePlan.NoHosts : null,
-    };
+        string summary = state switch
+        {
+            { IsCleanupOnly: true } => $"Finish the CA rotation of {Topology}",
+            _ when request.IsRollback => $"Roll back the CA rotation of {Topology}",
+            _ => $"Replace the certificate authority of {Topology}",
+        };
+        return new(summary, PhasesOf(state)) { Lock = state.IsCleanupOnly ? ProcedurePlan.NoHosts : null };
+    }
 
     private Phase[] Start(RotationState state) =>
     [
@@ -64,7 +66,13 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Preconditions =
             [
                 .. state is { Begun: null, IsLockedOut: false } ? [Rotator.RequireHealthyAsync] : Array.Empty<PhaseAction>(),
-                token => state is { Begun: null, HasStagedCa: true } ? Rotator.RequireReplaceableAsync(state, token) : Task.CompletedTask,
+                async token =>
+                {
+                    if (state is { Begun: null, HasStagedCa: true })
+                    {
+                        await Rotator.RequireReplaceableAsync(state, token);
+                    }
+                },
             ],
             Pending = OnMembers("record the unfinished rotation"),
             Apply = Rotator.RecordAsync,
@@ -92,7 +100,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
             // Unknown clients could lose access. In a rollback they keep it, because the members first trust both CAs.
-            Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
+            Preconditions = request.IsRollback ? [] : [RequireNoUnknownClients(state)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
@@ -126,7 +134,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             "check-certificates",
             $"Verify that no member uses a certificate signed by {Outgoing}, and that no unknown client is connected to etcd")
         {
-            Preconditions = request.IsRollback || state.Begun is null or TrustBoth ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
+            Preconditions = request.IsRollback || state.Begun is null or TrustBoth ? [] : [RequireNoUnknownClients(state)],
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
@@ -186,6 +194,12 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Apply = token => servers.RestartAsync(Rotator.ApiServerCaPath, token),
         };
     }
+
+    private PhaseAction RequireNoUnknownClients(RotationState state) => _ =>
+    {
+        Rotator.RequireKnown(state.UnknownClients);
+        return Task.CompletedTask;
+    };
 
     private Phase CompareData() => new("compare-data", "Verify that all members have the same data") { Verify = Rotator.CompareDataAsync };
 

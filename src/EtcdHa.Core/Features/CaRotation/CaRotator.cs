@@ -103,8 +103,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     /// <summary>The rotation would lock out unknown clients.</summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>.</exception>
-    public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
-        : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
+    public void RequireKnown(IReadOnlyList<string> unknownClients)
+    {
+        if (unknownClients.Count > 0)
+        {
+            throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
+        }
+    }
 
     /// <summary>Requires the key of the signing CA, members that trust both CAs, and no unknown client.</summary>
     /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
@@ -118,7 +123,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         // Unknown clients have certificates from the old CA, so they keep their access in a rollback unless that CA was removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
-            await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+            RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
         }
 
         if (state.IsBeforeSigning)
@@ -132,7 +137,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
-        await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+        RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
         if (OutdatedCertificates(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
         {
             string why = $"{string.Join(", ", old)}: not signed by the target CA, or not served by etcd yet";
@@ -161,9 +166,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task RecordAsync(CancellationToken cancellationToken)
         => new RotationRecord(context.StagingPath, context.Run.Identity.Owner).BeginAsync(context.Hosts, cancellationToken);
 
-    public Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
-        => _rotation.CurrentPhase is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
-            : Task.CompletedTask;
+    public async Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
+    {
+        if (_rotation.CurrentPhase is null)
+        {
+            await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
+        }
+    }
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
         context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
@@ -184,19 +193,19 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             async (member, session, token) =>
             {
                 (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
-                (IReadOnlyList<EtcdCaProbe> seen, string? wrong) = await verification.TryAsync(member, token);
+                (IReadOnlyList<EtcdCaProbe> seen, string? failure) = await verification.TryAsync(member, token);
                 bool hasRead = verification.CanProbeBothCas
                     || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
-                if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
+                if (failure is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
                     done.Add(Row(phase, session, member, [.. changes.Select(c => c.ToResult())], seen));
                 }
             },
             cancellationToken);
         Report(done);
-        if (context.Topology.Members.Except(done.Select(row => row.Member)).ToArray() is { Length: > 0 } open)
+        if (context.Topology.Members.Except(done.Select(row => row.Member)).ToArray() is { Length: > 0 } pending)
         {
-            await context.RollAsync(quorumGuard, open, RestartAsync, cancellationToken, areCutOff);
+            await context.RollAsync(quorumGuard, pending, RestartAsync, cancellationToken, areCutOff);
         }
 
         async Task RestartAsync(EtcdMember member, CancellationToken token)
@@ -427,7 +436,12 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     // Reports in the order of the topology.
     private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
-        => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
+    {
+        foreach (EtcdCaRotationResult result in context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)))
+        {
+            context.Events.Detail(result);
+        }
+    }
 
     private EtcdCaRotationResult Row(
         EtcdCaRotationPhase phase, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,

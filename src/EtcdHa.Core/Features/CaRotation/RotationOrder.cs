@@ -15,11 +15,15 @@ internal static class RotationOrder
     public static IReadOnlyList<EtcdCaRotationPhase> Of(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isRollback)
     {
         EtcdCaRotationPhase first = begun ?? EtcdCaRotationPhase.TrustBoth;
-        bool isInOrder = begun is null ? requested is EtcdCaRotationPhase.All or EtcdCaRotationPhase.TrustBoth && !isRollback
+        bool isInOrder = begun is null
+            ? !isRollback && requested is EtcdCaRotationPhase.All or EtcdCaRotationPhase.TrustBoth
             : requested == EtcdCaRotationPhase.All || requested == first || requested == first + 1;
-        string found = begun is null ? "no CA rotation is in progress" : $"the CA rotation has reached the phase {begun}";
-        return !isInOrder ? throw new EtcdClusterException(EtcdError.CaRotationOutOfOrder, isRollback ? "Undo" : requested, found)
-            : requested == EtcdCaRotationPhase.All ? All[Array.IndexOf(All, first)..]
-            : [requested];
+        if (!isInOrder)
+        {
+            string found = begun is null ? "no CA rotation is in progress" : $"the CA rotation has reached the phase {begun}";
+            throw new EtcdClusterException(EtcdError.CaRotationOutOfOrder, isRollback ? "Undo" : requested, found);
+        }
+
+        return requested == EtcdCaRotationPhase.All ? All[Array.IndexOf(All, first)..] : [requested];
     }
 }

@@ -15,14 +15,14 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     public bool CanProbeBothCas => _probes.HasBothCas;
 
     /// <summary>Tests a member once. The description of the failure is null on success.</summary>
-    public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
+    public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Failure)> TryAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
         try
         {
             IReadOnlyList<EtcdCaProbe> verification = await _probes.QueryAsync(member, cancellationToken);
-            string wrong = string.Join("; ", verification.Where(IsUnexpected));
-            return (verification, wrong.Length == 0 ? null : wrong);
+            string failure = string.Join("; ", verification.Where(IsUnexpected));
+            return (verification, failure.Length == 0 ? null : failure);
         }
         catch (EtcdConnectionException e)
         {
@@ -34,9 +34,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     /// <exception cref="EtcdClusterException"><c>CaVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
     {
-        (IReadOnlyList<EtcdCaProbe> probes, string? wrong) = await context.StartPoll(time).UntilAsync(
-            () => TryAsync(member, cancellationToken), result => result.Wrong is null, cancellationToken);
-        return wrong is null ? probes : throw new EtcdClusterException(EtcdError.CaVerificationFailed, member, wrong);
+        (IReadOnlyList<EtcdCaProbe> probes, string? failure) = await context.StartPoll(time).UntilAsync(
+            () => TryAsync(member, cancellationToken), result => result.Failure is null, cancellationToken);
+        return failure is null ? probes : throw new EtcdClusterException(EtcdError.CaVerificationFailed, member, failure);
     }
 
     public void Dispose() => _probes.Dispose();

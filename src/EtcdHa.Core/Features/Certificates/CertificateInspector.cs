@@ -54,8 +54,14 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
 
     // Only kubeadm's layout has the client certificates on the members' hosts. etcd does not need them.
     private static bool IsExpected(EtcdCertificateStatus row)
-        => row.State != EtcdCertificateState.Missing || CertificatePaths.Flags.ContainsKey(row.Name + ".crt")
-            || (row.Member!.HasDefaultPaths(row.Topology) && row.Topology.ManagedBy == EtcdManager.EtcdHa);
+    {
+        if (row.State != EtcdCertificateState.Missing || CertificatePaths.Flags.ContainsKey(row.Name + ".crt"))
+        {
+            return true;
+        }
+
+        return row.Member!.HasDefaultPaths(row.Topology) && row.Topology.ManagedBy == EtcdManager.EtcdHa;
+    }
 
     private HostCertificates Files(EtcdCertificateStatus place, ResolvedSshTarget target, EtcdCertificateSource source)
         => new(review, place with { Source = source, HostName = target.ToString() });

@@ -96,7 +96,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         async Task RenewOneAsync(MemberRenewal renewal, CancellationToken token)
         {
             events.Progress(renewal.Member, "Renewing certificates");
-            (await RenewAsync(renewal, token)).ToList().ForEach(renewed);
+            foreach (EtcdCertificateRenewal certificate in await RenewAsync(renewal, token))
+            {
+                renewed(certificate);
+            }
         }
     }
 
@@ -121,7 +124,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         EtcdMember member = renewal.Member;
         await IssueAsync(renewal, cancellationToken);
-        Dictionary<string, CertificateDocument> made = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
+        Dictionary<string, CertificateDocument> issued = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
         using EtcdClientCredentials client = ClientOf(renewal);
         var access = new EtcdAccess(client, AnswerTimeout);
         IReadOnlyList<EtcdEndpointHealth> before = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
@@ -142,7 +145,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
         else if (renewal.IsEtcdRunning)
         {
-            shown = await VerifyAsync(member, made, access, before, cancellationToken);
+            shown = await VerifyAsync(member, issued, access, before, cancellationToken);
             context.Log.Verbose($"{member}: etcd serves the new certificates");
         }
         else
@@ -153,7 +156,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
-        return [.. made.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
+        return [.. issued.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
     }
 
     /// <summary>Replaces the certificates without verification, for a member that rejects all clients until it is restarted.</summary>
@@ -166,9 +169,17 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// <summary>If the staging folder had no member keys before, deletes the renewed keys that have been copied to their hosts.</summary>
     public void Dispose()
     {
-        foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
+        if (!_hadNoKeys)
         {
-            KubeadmCertificates.LeafNames.ToList().ForEach(name => _folder.Files.Delete(_folder.KeyPath(member, name)));
+            return;
+        }
+
+        foreach (EtcdMember member in _placed.Distinct())
+        {
+            foreach (string name in KubeadmCertificates.LeafNames)
+            {
+                _folder.Files.Delete(_folder.KeyPath(member, name));
+            }
         }
     }
 
@@ -198,9 +209,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             desired = [.. Serving.Union(desired)];
         }
 
-        RenewalSource source = !_folder.HasExternalCa(member) ? RenewalSource.Ca
-            : IsImported(member, files) ? RenewalSource.Imported
-            : RenewalSource.Requests;
+        RenewalSource source = RenewalSource.Ca;
+        if (_folder.HasExternalCa(member))
+        {
+            source = IsImported(member, files) ? RenewalSource.Imported : RenewalSource.Requests;
+        }
+
         if (source == RenewalSource.Imported)
         {
             desired = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
@@ -256,8 +270,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
-        EtcdCertificateStatus there = files.First(f => f.Name == name);
-        return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
+        EtcdCertificateStatus onHost = files.First(f => f.Name == name);
+        return staged?.Sha256 != onHost.Sha256 && !(onHost.NotBefore > staged?.NotBefore);
     }
 
     // Throws if etcd reads its certificates from other paths than the topology says. A renewal would then have no effect.
@@ -367,9 +381,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        return (renewal.Names.Contains(Name)
-            ? null
-            : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
+        EtcdClientCredentials? temporary =
+            renewal.Names.Contains(Name) ? null : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name);
+        return temporary
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
@@ -402,14 +416,14 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
-        EtcdMember member, Dictionary<string, CertificateDocument> made, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
+        EtcdMember member, Dictionary<string, CertificateDocument> issued, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
         CancellationToken cancellationToken)
     {
-        HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
+        HashSet<string> healthyBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
         // A member whose server certificate has expired cannot answer. Expect an answer only if that certificate was renewed, or if the
         // member answered before.
-        bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
+        bool canAnswer = issued.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);
         while (true)
@@ -418,12 +432,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
             var serials = shown.Where(s => s.Pem is not null)
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
-            PresentedCertificate? other = shown.FirstOrDefault(
-                s => s.Pem is not null && made.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
+            PresentedCertificate? other = shown.FirstOrDefault(s => s.Pem is not null
+                && issued.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
             string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} presents no certificate: {s.Problem}")
                 .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
                     .Select(r => $"etcd does not answer: {r.Error}"))
-                .Concat(rows.Where(r => !r.Healthy && servedBefore.Contains(r.Member!.Name))
+                .Concat(rows.Where(r => !r.Healthy && healthyBefore.Contains(r.Member!.Name))
                     .Select(r => $"{r.Member} was healthy before the renewal and is now unhealthy: {r.Error}"))
                 .FirstOrDefault();
             if (other is null && why is null)
@@ -434,7 +448,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             if (other is not null && poll.Elapsed >= ServedTimeout)
             {
                 throw new EtcdCertificateException(
-                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
+                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber)
                 { Subject = member };
             }
 

@@ -28,7 +28,11 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
 
     public EtcdTopology ApplyTo(EtcdTopology topology)
     {
-        topology = KeyAlgorithm is { } algorithm ? topology.WithKeyAlgorithm(algorithm) : topology;
+        if (KeyAlgorithm is { } algorithm)
+        {
+            topology = topology.WithKeyAlgorithm(algorithm);
+        }
+
         return AddedSans.Count == 0 ? topology : topology.WithSans(MembersOf(topology), [.. AddedSans]);
     }
 }
@@ -69,7 +73,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
                     + "threshold (-Within), so the new certificates will be due for renewal as soon as they are issued.");
         }
 
-        (_request, _desired) = (request, request.ApplyTo(Topology));
+        _request = request;
+        _desired = request.ApplyTo(Topology);
         _renewal = new(context.With(_desired)) { IsTopologyNew = request.ChangesTopology };
         _controlPlane = new(context.With(_desired), request.MembersOf(_desired)[0]);
     }
@@ -125,7 +130,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     {
         IReadOnlyList<MemberRenewal> found =
             await _renewal.ObserveAsync(_request.MembersOf(_desired), _request.Names, _request.Within, cancellationToken);
-        (List<ControlPlaneHost> due, List<Failure> leftOut) = ([], []);
+        List<ControlPlaneHost> due = [];
+        List<Failure> leftOut = [];
         bool withClients = _request.Names.Contains(ClientName, StringComparer.OrdinalIgnoreCase);
         if (withClients && _desired.ControlPlaneHosts().Count == 0)
         {
@@ -138,7 +144,10 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             {
                 ControlPlaneHost host = await _controlPlane.OpenAsync(target, cancellationToken);
                 await host.Client.ObserveAsync(cancellationToken);
-                due.AddRange(_request.Within is not { } within || host.Client.IsDue(within) ? [host] : []);
+                if (_request.Within is not { } within || host.Client.IsDue(within))
+                {
+                    due.Add(host);
+                }
             }
             catch (EtcdHaException e)
             {
@@ -160,7 +169,10 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     {
         foreach (MemberRenewal member in members)
         {
-            (await _renewal.RequestAsync(member, cancellationToken)).ToList().ForEach(Context.Events.Detail);
+            foreach (EtcdCertificateRequest request in await _renewal.RequestAsync(member, cancellationToken))
+            {
+                Context.Events.Detail(request);
+            }
         }
 
         Context.Events.Warning(
@@ -177,7 +189,11 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             {
                 (EtcdCertificateRenewal renewed, IReadOnlyList<EtcdEndpointHealth> answers) = await host.Client.RenewAsync(member, token);
                 Context.Events.Detail(renewed);
-                answers.ToList().ForEach(Context.Events.Detail);
+                foreach (EtcdEndpointHealth answer in answers)
+                {
+                    Context.Events.Detail(answer);
+                }
+
                 host.Client.RequireServed(answers);
             }, cancellationToken);
         }

@@ -41,11 +41,23 @@ internal sealed class ApiServerHost(
     public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
 
     /// <summary>Why a change of the manifest cannot restart the API server; null if it can.</summary>
-    public string? RestartObstacle => Found.Manifest is null ? $"the API server is not a static pod in {HostApiServer.Path}"
-        : Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null
-            ? $"{HostApiServer.Path} is not a regular file in kubeadm's format"
-        : !Found.IsKubeletRunning ? "the kubelet is not running"
-        : null;
+    public string? RestartObstacle
+    {
+        get
+        {
+            if (Found.Manifest is null)
+            {
+                return $"the API server is not a static pod in {HostApiServer.Path}";
+            }
+
+            if (Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null)
+            {
+                return $"{HostApiServer.Path} is not a regular file in kubeadm's format";
+            }
+
+            return Found.IsKubeletRunning ? null : "the kubelet is not running";
+        }
+    }
 
     public async Task InspectAsync(CancellationToken cancellationToken)
         => Found = await session.QueryAsync(HostApiServer.Query, cancellationToken);
@@ -134,7 +146,8 @@ internal sealed class ApiServerHost(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
         var poll = new Poll(clock, timeout, ApiServerRollout.Pause);
-        (long seenAt, bool isKubeletRestarted) = (clock.GetTimestamp(), false);
+        long seenAt = clock.GetTimestamp();
+        bool isKubeletRestarted = false;
         string? why;
         do
         {
@@ -151,11 +164,8 @@ internal sealed class ApiServerHost(
                     await RestartKubeletAsync(cancellationToken);
                 }
 
-                why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt)))
-                    ? "the old kube-apiserver process is still running"
-                    : now.Processes is [] ? "no kube-apiserver process is running"
-                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "the API server uses unexpected etcd endpoints"
-                    : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
+                why = ProcessProblem(now, endpoints, old)
+                    ?? await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
             }
             catch (EtcdHaException e) when (e is EtcdSshException or EtcdTimeoutException)
             {
@@ -164,6 +174,21 @@ internal sealed class ApiServerHost(
         }
         while (why is not null && await poll.NextAsync(cancellationToken));
         return why;
+    }
+
+    private static string? ProcessProblem(HostApiServer now, IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old)
+    {
+        if (now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))))
+        {
+            return "the old kube-apiserver process is still running";
+        }
+
+        if (now.Processes is [])
+        {
+            return "no kube-apiserver process is running";
+        }
+
+        return now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? null : "the API server uses unexpected etcd endpoints";
     }
 
     // A kubelet that has never reached an API server does not delete the old pod, so the new pod waits forever. A restart makes the kubelet

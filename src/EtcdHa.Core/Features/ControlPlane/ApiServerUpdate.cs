@@ -59,9 +59,16 @@ internal sealed class ApiServerUpdate(
         IReadOnlyList<string> endpoints = Endpoints ?? topology.ClientUrls();
         bool isCurrent = Endpoints?.SequenceEqual(Found.Manifest!.Servers)
             ?? rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok);
-        _desired = isCurrent ? Found.Text
-            : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
-                ?? throw Refused(EtcdError.ApiServerManifestUnsupported, HostApiServer.Path, string.Join(',', endpoints));
+        if (isCurrent)
+        {
+            _desired = Found.Text;
+        }
+        else
+        {
+            string? edited = Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null;
+            _desired = edited ?? throw Refused(EtcdError.ApiServerManifestUnsupported, HostApiServer.Path, string.Join(',', endpoints));
+        }
+
         if (IsPlainRestart)
         {
             server.RequireRestartable();
@@ -78,9 +85,13 @@ internal sealed class ApiServerUpdate(
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
         // A plain restart needs only one healthy member, because it follows a restore, when a failed member may still be down.
-        return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
-            ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
-            : staged;
+        bool isOneEnough = IsPlainRestart && answers.Any(a => a.Healthy);
+        if (DescribeUnusableMembers(answers) is { Length: > 0 } unusable && !isOneEnough)
+        {
+            throw Refused(EtcdError.ApiServerEndpointCheckFailed, unusable);
+        }
+
+        return staged;
     }
 
     /// <summary>
@@ -93,9 +104,16 @@ internal sealed class ApiServerUpdate(
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);
         IReadOnlyList<EtcdStepResult> files = Endpoints is null ? await client.PlaceAsync(staged, cancellationToken) : [];
-        EtcdStepResult[] manifest = IsDue ? await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken)
-            : IsPlainRestart ? await server.RestartAsync(cancellationToken)
-            : [];
+        EtcdStepResult[] manifest = [];
+        if (IsDue)
+        {
+            manifest = await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken);
+        }
+        else if (IsPlainRestart)
+        {
+            manifest = await server.RestartAsync(cancellationToken);
+        }
+
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
         {
             log.Warning($"{Session.HostName}: the API server stores some resources in another etcd cluster, set by "

@@ -97,7 +97,10 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 + "to the control plane. Run Register-EtcdBackupSchedule to update the etcd hosts.");
         }
 
-        results.OfType<EtcdClientFiles>().ToList().ForEach(files => Context.Events.Detail(files with { Topology = Topology }));
+        foreach (EtcdClientFiles files in results.OfType<EtcdClientFiles>())
+        {
+            Context.Events.Detail(files with { Topology = Topology });
+        }
     }
 
     private async Task<EtcdClientFiles> CopyAsync(EtcdSshTarget host, ResolvedSshTarget target, CancellationToken cancellationToken)

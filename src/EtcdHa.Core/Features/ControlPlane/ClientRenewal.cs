@@ -39,13 +39,15 @@ internal sealed class ClientRenewal(
         var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
         IReadOnlyList<EtcdCertificateStatus> found = await files.OfApiServerAsync(session, cancellationToken);
         string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
-        _old = mustBeOurs && others.Length > 0
-            ? throw new EtcdHostException(
-                EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
+        if (mustBeOurs && others.Length > 0)
+        {
+            throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
             {
                 Subject = session.HostName,
-            }
-            : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
+            };
+        }
+
+        _old = found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
     }
 
     /// <summary>Copies the certificate of <see cref="ClientOf"/> to the host, and checks every member's health with it.</summary>
@@ -66,7 +68,7 @@ internal sealed class ClientRenewal(
         }
 
         IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
-        CertificateDocument made = CertificateDocument.TryRead(Text(client.Files[1]), out _)!;
+        CertificateDocument issued = CertificateDocument.TryRead(Text(client.Files[1]), out _)!;
         var renewed = new EtcdCertificateRenewal
         {
             Topology = topology,
@@ -75,8 +77,8 @@ internal sealed class ClientRenewal(
             HostName = session.HostName,
             Name = KubeadmCertificates.ApiServerClientName,
             Path = files.CertFile,
-            SerialNumber = made.SerialNumber,
-            NotAfter = made.NotAfter,
+            SerialNumber = issued.SerialNumber,
+            NotAfter = issued.NotAfter,
             OldSerialNumber = _old?.SerialNumber,
             OldNotAfter = _old?.NotAfter,
         };
@@ -128,15 +130,15 @@ internal sealed class ClientRenewal(
         using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
             EtcdError.CaKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
         DateTimeOffset now = clock.GetUtcNow();
-        using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
+        using PemWithKey issued = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(
             stagingPath, member,
             [
                 new(KubeadmCertificates.CaCertificateFile, _folder.Files.Read(_folder.CaCertificatePath)),
-                new(profile.CertificateFile, Encoding.ASCII.GetBytes(made.Pem)),
-                new(profile.KeyFile, made.KeyPem.ToArray()),
+                new(profile.CertificateFile, Encoding.ASCII.GetBytes(issued.Pem)),
+                new(profile.KeyFile, issued.KeyPem.ToArray()),
             ],
-            CertificateChecks.NotAfterOf(made.Pem)!.Value);
+            CertificateChecks.NotAfterOf(issued.Pem)!.Value);
     }
 
     private static EtcdClientCredentials CredentialsOf(StagedClient client)

@@ -32,14 +32,17 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
             return open;
         }
 
-        (EtcdTopology topology, SshAccess ssh) = (context.Topology, context.Ssh);
+        EtcdTopology topology = context.Topology;
+        SshAccess ssh = context.Ssh;
         ResolvedSshTarget target = ssh.Targets.Resolve(host, topology);
         HostSession session = await HostSession.OpenAsync(ssh.Connector, target, context.Run, cancellationToken);
         var probe = new HealthProbe(new EtcdHealthClient(), ssh.Connector, ssh.Targets, host);
-        return _open[host] = new(
+        ControlPlaneHost opened = new(
             new(topology, context.StagingPath, session, probe, context.Log, context.Clock),
             new(session, token => ssh.Connector.ConnectAsync(target, token), context.Settings.HealthTimeout, context.Log, context.Clock),
             topology.Members.FirstOrDefault(m => context.Hosts.NameOf(m) == session.HostName) ?? clientMember ?? topology.Members[0]);
+        _open[host] = opened;
+        return opened;
     }
 
     public async ValueTask DisposeAsync()

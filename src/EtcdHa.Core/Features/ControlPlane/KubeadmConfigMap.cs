@@ -54,7 +54,9 @@ internal sealed class KubeadmConfigMap
     public KubeadmConfigMap WithPreviousText(string? text)
     {
         JsonNode changed = _object.DeepClone();
-        JsonObject annotations = (changed["metadata"]!["annotations"] ??= new JsonObject()).AsObject();
+        JsonNode metadata = changed["metadata"]!;
+        metadata["annotations"] ??= new JsonObject();
+        JsonObject annotations = metadata["annotations"]!.AsObject();
         annotations.Remove(PreviousAnnotation);
         if (text is not null)
         {

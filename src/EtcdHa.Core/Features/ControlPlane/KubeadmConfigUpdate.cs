@@ -36,9 +36,12 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
     /// <returns>Null if the ConfigMap could not be written and is unchanged.</returns>
     public async Task<EtcdExternalConfigUpdate?> RunAsync(CancellationToken cancellationToken)
     {
-        bool isWritten = !IsDue || (_desired is not null && await found.WriteAsync(session, _desired, cancellationToken)
-            && (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken))?.Text == _desired);
-        return !isWritten ? null : new()
+        if (IsDue && !await TryWriteAsync(cancellationToken))
+        {
+            return null;
+        }
+
+        return new()
         {
             Topology = topology,
             StagingPath = stagingPath,
@@ -50,5 +53,16 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
             Steps = [],
             Duration = session.Elapsed,
         };
+    }
+
+    private async Task<bool> TryWriteAsync(CancellationToken cancellationToken)
+    {
+        if (_desired is null || !await found.WriteAsync(session, _desired, cancellationToken))
+        {
+            return false;
+        }
+
+        KubeadmConfigMap? written = await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken);
+        return written?.Text == _desired;
     }
 }

@@ -138,15 +138,10 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
         // that now runs on one of the topology's addresses.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, Given);
-        var folder = new StagingFolder(context.StagingPath);
         EtcdTopology stale = isStagedOwn && Given is { ClusterId: null, IsTokenGenerated: true }
             ? Given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
             : Given;
-        ClusterIdentity known = !isStagedOwn ? ClusterIdentity.Of(stale) : ClusterIdentity.Of(
-            stale with { ClusterId = stale.ClusterId ?? staged!.ClusterId, ClusterUid = stale.ClusterUid ?? staged!.ClusterUid },
-            StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
-            Given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
-                .OfType<PlacedCertificate>());
+        ClusterIdentity known = isStagedOwn ? IdentityWithStaged(stale, staged!) : ClusterIdentity.Of(stale);
         await _survey.InspectAsync(Given.Members, cancellationToken);
         _clusters = await ClustersAsync(known.Uid, cancellationToken);
         SurveyedCluster cluster = (_clusters.Length > 0
@@ -185,6 +180,16 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         return Result(TopologyRules.Validate(topology).Topology, ca, members, own);
     }
 
+    private ClusterIdentity IdentityWithStaged(EtcdTopology stale, EtcdTopology staged)
+    {
+        var folder = new StagingFolder(context.StagingPath);
+        return ClusterIdentity.Of(
+            stale with { ClusterId = stale.ClusterId ?? staged.ClusterId, ClusterUid = stale.ClusterUid ?? staged.ClusterUid },
+            StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
+            Given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
+                .OfType<PlacedCertificate>());
+    }
+
     private ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts) => new(
         topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), _warnings,
         hosts);
@@ -200,8 +205,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     // or of the first member. The topology of an import is written to reach the hosts, so there a name is as good as an address.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
-        if ((isRefresh ? Given.Members : Given.Members.Skip(1))
-            .FirstOrDefault(m => IsAt(m, entry) || (!isRefresh && m.Name == entry.Name)) is { } listed)
+        IEnumerable<EtcdMember> candidates = isRefresh ? Given.Members : Given.Members.Skip(1);
+        if (candidates.FirstOrDefault(m => IsAt(m, entry) || (!isRefresh && m.Name == entry.Name)) is { } listed)
         {
             return listed;
         }
@@ -222,8 +227,11 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         ObservedHost[] witnesses = HostsOfCluster(id);
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
-            ?? _survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && (h.ClusterId ?? id) == id
-                && (h.Name ?? h.Config?.NodeName) == entry.Name && witnesses.Any(witness => h.Trusts(witness.Ca)));
+            ?? _survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
+
+        bool IsConfiguredAsEntry(ObservedHost host) => (host.ClusterId ?? id) == id && (host.Name ?? host.Config?.NodeName) == entry.Name;
+
+        bool TrustsClusterCa(ObservedHost host) => witnesses.Any(witness => host.Trusts(witness.Ca));
     }
 
     // If no host has data with this cluster ID, returns the hosts without data that still have the expected member's manifest.
@@ -289,9 +297,12 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostOf(entry, cluster.Id), cancellationToken);
         ObservedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
-        if ((await _survey.QueryRunningAsync(hosts, _survey.ListAsync, cancellationToken)).Values
+        IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
+            await _survey.QueryRunningAsync(hosts, _survey.ListAsync, cancellationToken);
+        IReadOnlyList<EtcdClusterMember>? listed = answers.Values
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
-            .MaxBy(g => g.Count())?.First() is not { } listed)
+            .MaxBy(g => g.Count())?.First();
+        if (listed is null)
         {
             _warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
             return configured;
@@ -383,9 +394,10 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
             EtcdMember member = topology.Members.First(m => m.Name == NameOf(host));
             HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
             bool hasOwnConfig = InitialClusterState.AreEquivalent(KubeadmConfigWriter.Write(topology, member), host.KubeadmConfig);
-            return (hasOwnConfig ? default : EtcdUnmanagedFiles.KubeadmConfig)
-                | (await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken)
-                    ? default : EtcdUnmanagedFiles.Kubelet);
+            bool hasOwnKubeletFiles =
+                await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken);
+            return (hasOwnConfig ? EtcdUnmanagedFiles.None : EtcdUnmanagedFiles.KubeadmConfig)
+                | (hasOwnKubeletFiles ? EtcdUnmanagedFiles.None : EtcdUnmanagedFiles.Kubelet);
         }));
         return all.Aggregate((some, more) => some | more);
     }
@@ -407,10 +419,14 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
     {
         EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
-        return decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder ? decided.CaKeyHost
-            : (members.FirstOrDefault(m => m.Name == holder.Name)
-                ?? members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name)))?.Name
-                ?? EtcdTopology.NoCaKeyHost;
+        if (decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder)
+        {
+            return decided.CaKeyHost;
+        }
+
+        EtcdMember? current = members.FirstOrDefault(m => m.Name == holder.Name)
+            ?? members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name));
+        return current?.Name ?? EtcdTopology.NoCaKeyHost;
     }
 
     private EtcdClusterException NotFound()
@@ -434,9 +450,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         MemberUrl url = UrlOf(entry);
         EtcdMember? old = Given.Members.FirstOrDefault(m => m.Name == entry.Name)
             ?? Given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
-        string address = url.IsAddress ? url.Host
-            : MemberUrl.Parse(host?.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host
-            : old?.Address ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, url);
+        string? known = url.IsAddress ? url.Host : ListenAddressOf(host) ?? old?.Address;
+        string address = known ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, url);
         EtcdMember member = (old ?? new(entry.Name, address)) with
         {
             Name = entry.Name,
@@ -446,6 +461,9 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         };
         return member.EffectivePeerPort(Given) == url.Port ? member : member with { PeerPort = url.Port };
     }
+
+    private static string? ListenAddressOf(ObservedHost? host)
+        => MemberUrl.Parse(host?.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host : null;
 
     // Copies of the key on other hosts are reported later, as drift.
     private static string CaKeyHostOf(FoundMember[] members, string? preferred)
@@ -459,10 +477,18 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     private static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
 
     // A refresh overwrites the staging folder, so files without a UID must share most of their members.
-    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other) => TopologyStore.IsSameCluster(one, other)
-        && ((one.ClusterId is not null && one.ClusterId == other.ClusterId)
-            || ClusterIdentity.Of(one).Owns(ClusterIdentity.Of(other)) == Ownership.Ours
-            || one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address))) > one.Members.Count / 2);
+    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other)
+    {
+        if (!TopologyStore.IsSameCluster(one, other))
+        {
+            return false;
+        }
+
+        bool hasSameId = one.ClusterId is not null && one.ClusterId == other.ClusterId;
+        int sharedMembers = one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address)));
+        return hasSameId || ClusterIdentity.Of(one).Owns(ClusterIdentity.Of(other)) == Ownership.Ours
+            || sharedMembers > one.Members.Count / 2;
+    }
 
     private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
 

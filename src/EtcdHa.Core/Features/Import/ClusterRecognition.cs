@@ -34,7 +34,12 @@ internal static class ClusterRecognition
             }
 
             Ownership[] owners = [.. cluster.Hosts.Select(h => known.Owns(h.Identity with { Uid = h.Identity.Uid ?? cluster.Uid }))];
-            return owners.Contains(Ownership.Ours) || (!owners.Contains(Ownership.Foreign) && HasKnownId(cluster) && known.Cas.Count == 0);
+            if (owners.Contains(Ownership.Ours))
+            {
+                return true;
+            }
+
+            return !owners.Contains(Ownership.Foreign) && HasKnownId(cluster) && known.Cas.Count == 0;
         }
 
         bool HasKnownId(SurveyedCluster cluster) => EtcdIds.AreKnown(stale)
@@ -47,9 +52,11 @@ internal static class ClusterRecognition
     /// <summary>Returns the cluster that the manifests describe if no host has data; null if no host belongs to the cluster.</summary>
     public static SurveyedCluster? WithoutData(EtcdTopology stale, ClusterIdentity known, IEnumerable<ObservedHost> hosts)
     {
-        ObservedHost? host = hosts.FirstOrDefault(h => HasListedName(h) && (known.Owns(h.Identity) == Ownership.Ours
-            || (h.Records.Count == 0 && known.Cas.Intersect(h.Identity.Cas).Any())));
+        ObservedHost? host = hosts.FirstOrDefault(h => HasListedName(h) && IsOwn(h));
         return host is null ? null : new(IdOfManifest(stale, host), known.Uid, [], HasQuorum: false);
+
+        bool IsOwn(ObservedHost h)
+            => known.Owns(h.Identity) == Ownership.Ours || (h.Records.Count == 0 && known.Cas.Intersect(h.Identity.Cas).Any());
     }
 
     private static bool HasListedName(ObservedHost host) => (host.Name ?? host.Config?.NodeName) == host.Via.Name;

@@ -57,8 +57,16 @@ internal sealed class ClusterSurvey(
 
     public Task<EtcdEndpointHealth> CheckAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
         host,
-        async (probe, endpoint, access) => await probe.CheckAsync(Given, endpoint, access, cancellationToken) is var row
-            && row.ClusterId is null ? throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, row.Endpoint, row.Error) : row,
+        async (probe, endpoint, access) =>
+        {
+            EtcdEndpointHealth row = await probe.CheckAsync(Given, endpoint, access, cancellationToken);
+            if (row.ClusterId is null)
+            {
+                throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, row.Endpoint, row.Error);
+            }
+
+            return row;
+        },
         cancellationToken);
 
     /// <summary>Queries the hosts on which etcd runs, and returns the answers of those that respond.</summary>

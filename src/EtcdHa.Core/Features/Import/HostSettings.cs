@@ -150,7 +150,8 @@ internal static class HostSettings
                 return member;
             }
 
-            (int client, int metrics) = (view.Members[0].EffectiveClientPort(view), view.Members[0].EffectiveMetricsPort(view));
+            int client = view.Members[0].EffectiveClientPort(view);
+            int metrics = view.Members[0].EffectiveMetricsPort(view);
             return member with
             {
                 ClientPort = client == member.EffectiveClientPort(topology) ? member.ClientPort : client,
@@ -173,9 +174,12 @@ internal static class HostSettings
         MemberLists<T> lists = MemberLists<T>.Split(topology, found, ofMember, name);
 
         // During the migration of a service, only the new members have manifests. The old members keep the items that were shared.
-        foreach (EtcdMember member in topology.ManagedBy == EtcdManager.Systemd ? topology.Members.Except(inspected) : [])
+        if (topology.ManagedBy == EtcdManager.Systemd)
         {
-            lists.Own[member.Name] = [.. ofTopology(topology.For(member)).Where(item => !lists.Shared.Contains(item))];
+            foreach (EtcdMember member in topology.Members.Except(inspected))
+            {
+                lists.Own[member.Name] = [.. ofTopology(topology.For(member)).Where(item => !lists.Shared.Contains(item))];
+            }
         }
 
         return lists;
@@ -193,10 +197,17 @@ internal static class HostSettings
         // SANs that all inspected hosts have, but the topology lacks, are assumed for the hosts that were not inspected too.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
-        return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
-            !found.TryGetValue(m.Name, out string[]? sans) ? [.. ofMember(m).Union(added.Except(shared))]
-            : sans.SequenceEqual(ofMember(m).Union(shared)) ? ofMember(m)
-            : [.. sans.Except(shared)]));
+        return (shared, topology.Members.ToDictionary(m => m.Name, OwnSans));
+
+        IReadOnlyList<string> OwnSans(EtcdMember member)
+        {
+            if (!found.TryGetValue(member.Name, out string[]? sans))
+            {
+                return [.. ofMember(member).Union(added.Except(shared))];
+            }
+
+            return sans.SequenceEqual(ofMember(member).Union(shared)) ? ofMember(member) : [.. sans.Except(shared)];
+        }
     }
 
     // Returns the extra SANs of one certificate on a host, in the order of the host's kubeadmcfg.yaml. IP addresses are left out unless

@@ -110,9 +110,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     {
         // An unfinished CA rotation cannot continue without the staged CA files.
         var rotation = new StagedRotation(folder);
-        if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
-            || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
-                && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+        if (IsRotationOnHosts(rotation))
         {
             warn("The CA files in the staging folder were kept, because a CA rotation is unfinished. "
                 + "Run Update-EtcdCertificateAuthority to continue the rotation.");
@@ -137,6 +135,22 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
         _files.WriteText(folder.CaCertificatePath, found.CaPem);
         rotation.DeleteFiles();
+    }
+
+    private bool IsRotationOnHosts(StagedRotation rotation)
+    {
+        if (rotation.CurrentPhase is not { } phase)
+        {
+            return false;
+        }
+
+        if (found.CaPem == Ca)
+        {
+            return true;
+        }
+
+        return found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
+            && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal));
     }
 
     private void Retire(string name)

@@ -130,15 +130,20 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         get
         {
             string listened = Settings[EtcdUrls.ListenClientFlag] ?? "http://localhost:2379";
-            return !listened.Contains("https:", StringComparison.Ordinal)
-                ? throw new EtcdHostException(EtcdError.EtcdTlsDisabled, HostName, listened) { Subject = HostName }
-                :
-                [
-                    .. EtcdUrls.Parse($"{Settings[EtcdUrls.AdvertiseClientFlag]},{listened}").Where(url => url.Scheme == "https")
-                        .Select(url => url.Host is "0.0.0.0" or "localhost" ? url with { Host = "127.0.0.1" }
-                            : url.Host == "::" ? url with { Host = "::1" } : url)
-                        .Distinct(),
-                ];
+            if (!listened.Contains("https:", StringComparison.Ordinal))
+            {
+                throw new EtcdHostException(EtcdError.EtcdTlsDisabled, HostName, listened) { Subject = HostName };
+            }
+
+            IEnumerable<MemberUrl> urls = EtcdUrls.Parse($"{Settings[EtcdUrls.AdvertiseClientFlag]},{listened}");
+            return [.. urls.Where(url => url.Scheme == "https").Select(WithLoopback).Distinct()];
+
+            static MemberUrl WithLoopback(MemberUrl url) => url.Host switch
+            {
+                "0.0.0.0" or "localhost" => url with { Host = "127.0.0.1" },
+                "::" => url with { Host = "::1" },
+                _ => url,
+            };
         }
     }
 
@@ -289,7 +294,12 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             running = await session.QueryAsync(EtcdProcess.Query(Unknown with { DataDirectory = "/proc/" + id }), cancellationToken);
         }
 
-        return running is not [{ } etcd, ..] ? throw NotRunning(session) : Of(host with { KubeadmConfig = null }, etcd.Settings) with
+        if (running is not [{ } etcd, ..])
+        {
+            throw NotRunning(session);
+        }
+
+        return Of(host with { KubeadmConfig = null }, etcd.Settings) with
         {
             IsEtcdRunning = true,
             ManagedBy = EtcdManager.Systemd,

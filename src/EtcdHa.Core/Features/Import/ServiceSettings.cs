@@ -61,11 +61,25 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
         };
         ILookup<bool, EtcdNameValue> settings = All.Except(Implied)
             .Where(s => !MemberFlags.Contains(s.Name) && s.Name is not ("initial-advertise-peer-urls" or "force-new-cluster" or "version"))
-            .ToLookup(s => EtcdFlags.Find(s.Name) is { } versions && EtcdImage.VersionIn(image) is { } etcd && versions.Includes(etcd)
-                && !ArgumentRules.IsOwned(s.Name) && !s.Value.Contains('/', StringComparison.Ordinal)
-                && !HostSpecific.Any(word => s.Name.Contains(word, StringComparison.Ordinal))
-                && (etcd.Minor < 6 || EtcdFlagConflicts.Find([s, .. VersionGate.DefaultArguments(pod)]) is null));
+            .ToLookup(IsPortable);
         return ([.. settings[true]], [.. settings[false].Select(s => s.Name)]);
+
+        bool IsPortable(EtcdNameValue setting)
+        {
+            if (EtcdFlags.Find(setting.Name) is not { } versions || EtcdImage.VersionIn(image) is not { } etcd || !versions.Includes(etcd))
+            {
+                return false;
+            }
+
+            bool isHostSpecific = setting.Value.Contains('/', StringComparison.Ordinal)
+                || HostSpecific.Any(word => setting.Name.Contains(word, StringComparison.Ordinal));
+            if (ArgumentRules.IsOwned(setting.Name) || isHostSpecific)
+            {
+                return false;
+            }
+
+            return etcd.Minor < 6 || EtcdFlagConflicts.Find([setting, .. VersionGate.DefaultArguments(pod)]) is null;
+        }
     }
 
     private static string? Decode(string? text)
@@ -100,6 +114,10 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
 
     // The configuration file has durations as numbers of nanoseconds, but the flags need a unit. The two Raft timers are milliseconds.
     private static string WithUnit(string name, string value)
-        => name is not ("heartbeat-interval" or "election-timeout") && value.Length > 0 && value.All(char.IsAsciiDigit)
-            && name.Split('-')[^1] is "interval" or "time" or "timeout" or "duration" ? value + "ns" : value;
+    {
+        bool isRaftTimer = name is "heartbeat-interval" or "election-timeout";
+        bool isDuration = name.Split('-')[^1] is "interval" or "time" or "timeout" or "duration";
+        bool isNumber = value.Length > 0 && value.All(char.IsAsciiDigit);
+        return isDuration && isNumber && !isRaftTimer ? value + "ns" : value;
+    }
 }

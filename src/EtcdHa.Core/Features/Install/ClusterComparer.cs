@@ -28,10 +28,10 @@ internal sealed class ClusterComparer(ClusterContext context)
         IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await context.ForEachHostAsync(allFacts.Select(l => l.Member), async (member, token) =>
+        await context.ForEachHostAsync(allFacts.Select(f => f.Member), async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            KubeletFacts facts = allFacts.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
+            KubeletFacts facts = allFacts.First(f => f.Member == member).Answer.Of(KubeletFacts.Query);
             if (await ImagePuller.DigestAsync(session, image, facts, token) is { } digest)
             {
                 digests[member.Name] = $"{digest.Tool}: {digest.Digest}";
@@ -43,7 +43,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         ClusterView view = await observing;
 
         // A member that Stop-EtcdMember has stopped is reported as stopped, and not also as unhealthy.
-        string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
+        string[] stopped = [.. allFacts.Where(f => f.Etcd.Stopped is not null).Select(f => f.Member.Name)];
         EtcdEndpointHealth[] evaluated = [.. view.Answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, view.MemberList)];
         var rows = new List<EtcdDifference>();

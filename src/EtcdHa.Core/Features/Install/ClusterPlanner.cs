@@ -62,7 +62,10 @@ internal sealed class ClusterPlanner(ClusterContext context)
         if (Only is null && CaKeyPlacement.MayChoose(request.Topology))
         {
             request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, allFacts) };
-            staged = request.Topology.CaKeyHost is null ? staged : InspectStaging(request, now);
+            if (request.Topology.CaKeyHost is not null)
+            {
+                staged = InspectStaging(request, now);
+            }
         }
 
         List<string> warnings = [.. staged.Warnings];
@@ -105,12 +108,15 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        foreach (MemberFacts facts in Only is null or StaticPodComponent ? allFacts.Where(changes.ContainsKey) : [])
+        if (Only is null or StaticPodComponent)
         {
-            if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
+            foreach (MemberFacts facts in allFacts.Where(changes.ContainsKey))
             {
-                context.Events.HostFailed(facts.Member, refusal);
-                changes.Remove(facts);
+                if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
+                {
+                    context.Events.HostFailed(facts.Member, refusal);
+                    changes.Remove(facts);
+                }
             }
         }
 

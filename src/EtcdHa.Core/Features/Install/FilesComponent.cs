@@ -76,11 +76,11 @@ internal sealed class FilesComponent : HostComponent
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         MemberTarget target = facts.Target;
-        string[] wrong = [.. HostKeys.Missing(target, staged.Pki, facts.Answer)];
-        if (wrong.Length > 0)
+        string[] missing = [.. HostKeys.Missing(target, staged.Pki, facts.Answer)];
+        if (missing.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.HostPrivateKeysMissing, target.HostName, target.Topology.CertificatesDirectory, string.Join(", ", wrong))
+                EtcdError.HostPrivateKeysMissing, target.HostName, target.Topology.CertificatesDirectory, string.Join(", ", missing))
             {
                 Subject = facts.Member,
             };

@@ -24,10 +24,22 @@ internal static class HostKeys
                where key != KubeadmCertificates.CaKeyFile && staged.All(file => file.RelativePath != key) && !IsOnHost(key, certificate)
                select key;
 
-        bool IsOnHost(string key, PlannedFile certificate) => StateOf(key).Kind == PathKind.File
-            && (certificate.Content is not { } pem || (PlacedKey.Read(answer, PathOf(key)).PublicKey is { } found
+        bool IsOnHost(string key, PlannedFile certificate)
+        {
+            if (StateOf(key).Kind != PathKind.File)
+            {
+                return false;
+            }
+
+            if (certificate.Content is not { } pem)
+            {
+                return true;
+            }
+
+            return PlacedKey.Read(answer, PathOf(key)).PublicKey is { } found
                 ? CertificateChecks.IsKeyOf(Encoding.UTF8.GetString(pem.Span), found)
-                : StateOf(certificate.RelativePath).Sha256 == Sha256Sum.Of(pem.Span)));
+                : StateOf(certificate.RelativePath).Sha256 == Sha256Sum.Of(pem.Span);
+        }
 
         PathState StateOf(string file) => answer.State.Paths[PathOf(file)];
 

@@ -41,9 +41,12 @@ internal sealed record InstallCheck
 
         await CheckFilesAsync(context, planned, members, cancellationToken);
         (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) = await AwaitHealthAsync(context, planned, members, cancellationToken);
-        foreach (EtcdEndpointHealth row in ReportsHealth ? rows : [])
+        if (ReportsHealth)
         {
-            context.Events.Detail(row with { StagingPath = context.StagingPath });
+            foreach (EtcdEndpointHealth row in rows)
+            {
+                context.Events.Detail(row with { StagingPath = context.StagingPath });
+            }
         }
 
         if (rows.All(row => row.Healthy))
@@ -94,14 +97,14 @@ internal sealed record InstallCheck
         IEnumerable<IReadOnlyList<CheckedFile>> found = planned.Plan.IsEmpty
             ? planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)))
             : await context.ObserveHostsAsync(request, ObserveAsync, cancellationToken);
-        string[] wrong =
+        string[] invalid =
         [
             .. found.SelectMany(host => host).Select(file => file.Row).Where(row => !row.Passed)
                 .Select(row => $"{row.Member}: {row.Path}: {string.Join(", ", row.Findings)}"),
         ];
-        if (wrong.Length > 0)
+        if (invalid.Length > 0)
         {
-            context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, string.Join("; ", wrong))
+            context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, string.Join("; ", invalid))
             {
                 Subject = context.Topology,
             });
@@ -134,8 +137,8 @@ internal sealed record InstallCheck
         try
         {
             HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-            return await session.QueryAsync(DataDirectoryState.ReceivedQuery(context.Topology), cancellationToken) is { } came
-                ? $"Receiving data: {EtcdHealthText.Size(came)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? came)}" : null;
+            return await session.QueryAsync(DataDirectoryState.ReceivedQuery(context.Topology), cancellationToken) is { } received
+                ? $"Receiving data: {EtcdHealthText.Size(received)} of {EtcdHealthText.Size(rows.Max(r => r.DbSize) ?? received)}" : null;
         }
         catch (EtcdHaException)
         {
@@ -187,8 +190,11 @@ internal sealed record InstallCheck
         context.Events.Failed(new EtcdTimeoutException(EtcdError.ClusterUnhealthy, timeout.TotalSeconds, why) { Subject = topology });
         return (rows, false);
 
-        bool IsEnough(EtcdEndpointHealth row) => row.Healthy || IsOnlyFull(row) || (AcceptsAlarms && row.Alarms.Count > 0)
-            || !members.Any(member => member.Name == row.Member!.Name);
+        bool IsEnough(EtcdEndpointHealth row)
+        {
+            bool hasAcceptedAlarm = IsOnlyFull(row) || (AcceptsAlarms && row.Alarms.Count > 0);
+            return row.Healthy || hasAcceptedAlarm || !members.Any(member => member.Name == row.Member!.Name);
+        }
 
         bool IsSettled(EtcdEndpointHealth row) => IsEnough(row) || watch.FailureOf(row.Member!) is not null || watch.IsQuorumImpossible;
 
@@ -197,9 +203,9 @@ internal sealed record InstallCheck
             await watch.PollAsync(now.Where(row => members.Any(member => member.Name == row.Member!.Name)), cancellationToken);
             foreach (EtcdEndpointHealth row in now)
             {
-                string? coming = CatchUpTimeout is not null && row.MemberId is null
+                string? catchUp = CatchUpTimeout is not null && row.MemberId is null
                     ? await DescribeCatchUpAsync(context, row.Member!, now, cancellationToken) : null;
-                string waiting = coming ?? watch.ActivityOf(row.Member!) ?? $"Waiting until etcd is healthy: {row.Error}";
+                string waiting = catchUp ?? watch.ActivityOf(row.Member!) ?? $"Waiting until etcd is healthy: {row.Error}";
                 context.Events.Progress(row.Member, row.Healthy ? "Healthy" : waiting);
             }
 

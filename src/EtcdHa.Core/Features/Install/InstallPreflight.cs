@@ -56,7 +56,7 @@ internal static class InstallPreflight
             member => context.Hosts.OpenAsync(member, cancellationToken))));
         Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
-            [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
+            [.. checkedHosts.Select(host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer })],
             new PreflightOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
             context.Clock,
             text => context.Events.Progress(null, text),
@@ -65,9 +65,12 @@ internal static class InstallPreflight
 
         // A command that was killed during these checks leaves its listeners on etcd's ports. They must not block the resumed command.
         bool[] stopped = await Task.WhenAll(rows.Where(r => r is { Check: EtcdHostCheckKind.Port, Severity: EtcdCheckSeverity.Error })
-            .Select(async row => row.Value is { } process && await (await context.Hosts.OpenAsync(row.Member, cancellationToken))
-                .QueryAsync(TemporaryListener.StopLeftover((int)process), cancellationToken)));
-        rows = stopped.Contains(true) ? await CheckAsync() : rows;
+            .Select(row => StopLeftoverListenerAsync(context, row, cancellationToken)));
+        if (stopped.Contains(true))
+        {
+            rows = await CheckAsync();
+        }
+
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
         rows = [.. rows.Where(r => !pullsImage || r.Check != EtcdHostCheckKind.Image)];
 
@@ -100,6 +103,19 @@ internal static class InstallPreflight
         {
             await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
         }
+    }
+
+    // Returns false if the process that holds the port is not a temporary listener.
+    private static async Task<bool> StopLeftoverListenerAsync(
+        ClusterContext context, EtcdHostCheck portCheck, CancellationToken cancellationToken)
+    {
+        if (portCheck.Value is not { } processId)
+        {
+            return false;
+        }
+
+        HostSession session = await context.Hosts.OpenAsync(portCheck.Member, cancellationToken);
+        return await session.QueryAsync(TemporaryListener.StopLeftover((int)processId), cancellationToken);
     }
 
     // The checks listen on etcd's ports, which would disturb another command that is starting etcd.

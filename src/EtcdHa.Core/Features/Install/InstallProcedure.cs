@@ -23,13 +23,19 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     {
         EtcdPlan plan = state.Plan;
         bool startsCluster = !plan.IsEmpty && !plan.Hosts.Any(host => host.IsEtcdRunning) && request.Members.Count >= plan.Quorum;
-        bool endsBootstrap = EndsBootstrap && request.Members.Count == plan.Topology.Members.Count
-            && (plan.Topology.ClusterId is null || BootstrapEnd.IsUnfinished(Context));
+        bool installsAllMembers = request.Members.Count == plan.Topology.Members.Count;
+        bool endsBootstrap = EndsBootstrap && installsAllMembers && IsFirstInstallation(plan.Topology);
         var installer = new Installer(Context, () => state.Request)
         {
             Planned = state,
             Check = new() { AcceptsFailedHosts = true, ReportsHealth = true, FoundHealthy = () => _isHealthy = true },
-            BeforeStart = token => endsBootstrap ? BootstrapEnd.BeginAsync(Context, token) : Task.CompletedTask,
+            BeforeStart = async token =>
+            {
+                if (endsBootstrap)
+                {
+                    await BootstrapEnd.BeginAsync(Context, token);
+                }
+            },
             TopologyRecorded = topology => Topology = topology,
         };
         return new($"Install {plan.Topology}",
@@ -38,9 +44,13 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             new Phase("disable-bootstrap", "Keep the members from starting an empty cluster if they ever lose their data")
             {
                 Pending = Change.On(request.Members, "set initial-cluster-state=existing in the manifest, and restart etcd"),
-                Apply = token => installer.HasFailedHost
-                    ? Task.CompletedTask
-                    : BootstrapEnd.RunAsync(Context.With(Topology), request, startsCluster, token),
+                Apply = async token =>
+                {
+                    if (!installer.HasFailedHost)
+                    {
+                        await BootstrapEnd.RunAsync(Context.With(Topology), request, startsCluster, token);
+                    }
+                },
             }.When(endsBootstrap),
             new Phase("first-backup", "Take the first scheduled backup")
             {
@@ -70,7 +80,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         var planner = new ClusterPlanner(Context) { Inspected = _shown is null && Context.Guard is { } guard ? guard.Facts.Hosts : [] };
         PlanningResult planned = await planner.PlanAsync(request with { Topology = topology, Keys = _keys }, cancellationToken);
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
-        PlanDrift.ThrowIfDrifted(_shown ??= plan, plan);
+        _shown ??= plan;
+        PlanDrift.ThrowIfDrifted(_shown, plan);
 
         // -WhatIf shows a plan that would lose the quorum, instead of refusing it.
         if (!Context.Settings.IsDryRun)
@@ -91,4 +102,6 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
 
         return ValueTask.CompletedTask;
     }
+
+    private bool IsFirstInstallation(EtcdTopology topology) => topology.ClusterId is null || BootstrapEnd.IsUnfinished(Context);
 }

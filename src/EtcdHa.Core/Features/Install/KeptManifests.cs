@@ -27,11 +27,15 @@ internal static class KeptManifests
         Dictionary<string, KeptManifest> kept = [];
         foreach (EtcdMember member in hops[^1].Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Manifest is not null))
         {
-            KeptManifest manifest = kept[member.Name] = new(hosts[member.Name].Manifest!, change);
+            KeptManifest manifest = new(hosts[member.Name].Manifest!, change);
+            kept[member.Name] = manifest;
             string?[] edited = [.. hops.Select(hop => manifest.Edit(hop, hop.Members.First(m => m.Name == member.Name)))];
-            Warn(context.With(hops[^1]), member, isKept: true, edited.Contains(null)
-                ? throw new EtcdHostException(EtcdError.ManifestNotEditable, context.Hosts.NameOf(member), member) { Subject = member }
-                : edited[^1]!);
+            if (edited.Contains(null))
+            {
+                throw new EtcdHostException(EtcdError.ManifestNotEditable, context.Hosts.NameOf(member), member) { Subject = member };
+            }
+
+            Warn(context.With(hops[^1]), member, isKept: true, edited[^1]!);
         }
 
         return kept;
@@ -67,10 +71,11 @@ internal static class KeptManifests
         string drift = ManifestDrift.Of(EtcdPod.Parse(manifest)!, EtcdPod.Parse(EtcdManifest.Write(context.Topology, member))!);
         if (drift.Length > 0)
         {
-            context.Events.Warning($"{member}: the manifest on the host (-) differs from the topology (+). " + (isKept
+            string consequence = isKept
                 ? "The differences are kept. To put them in the topology, run "
                     + $"{CommandText.Refresh(context.Topology, context.StagingPath)}. To remove them, run Install-EtcdCluster."
-                : "The member cannot start with this manifest, so it gets the topology's.") + $"\n{drift}");
+                : "The member cannot start with this manifest, so it gets the topology's.";
+            context.Events.Warning($"{member}: the manifest on the host (-) differs from the topology (+). {consequence}\n{drift}");
         }
     }
 }

@@ -79,9 +79,14 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private IEnumerable<EtcdDifference> OfManifest(StepChange change, string found)
     {
-        IEnumerable<EtcdDifference> ofText = found == _manifest ? []
-            : EtcdPod.Parse(found) is { } pod ? OfPod(change.Path, pod, EtcdPod.Parse(_manifest)!)
-            : [Row(EtcdDifferenceKind.Manifest, change.Path, "a pod that runs etcd", "not an etcd manifest")];
+        IEnumerable<EtcdDifference> ofText = [];
+        if (found != _manifest)
+        {
+            ofText = EtcdPod.Parse(found) is { } pod
+                ? OfPod(change.Path, pod, EtcdPod.Parse(_manifest)!)
+                : [Row(EtcdDifferenceKind.Manifest, change.Path, "a pod that runs etcd", "not an etcd manifest")];
+        }
+
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
     }
 
@@ -134,11 +139,11 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     // A certificate that has already expired is reported by the check of the member's files.
     private IEnumerable<EtcdDifference> OfExpiry(EtcdFileCheck file)
-        => file.NotAfter is { } end && end >= now && end < now + CertificateReview.ExpiryWarningPeriod
+        => file.NotAfter is { } expiry && expiry >= now && expiry < now + CertificateReview.ExpiryWarningPeriod
             ? [Row(
                 EtcdDifferenceKind.Certificate, file.Path,
                 "30 days or more",
-                $"expires {CertificateChecks.Time(end)}", EtcdCheckSeverity.Warning)]
+                $"expires {CertificateChecks.Time(expiry)}", EtcdCheckSeverity.Warning)]
             : [];
 
     private EtcdDifference OfFile(string path, FileFinding finding) => Row(

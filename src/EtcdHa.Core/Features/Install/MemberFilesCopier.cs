@@ -43,11 +43,12 @@ internal static class MemberFilesCopier
     {
         string ca = CaPath(target);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceCa ? null : Refusal(target, state));
-        return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
-            ? throw new EtcdHostException(
-                EtcdError.HostCaNotStaged, target.HostName, ca, target.StagingPath)
-            { Subject = target.Member }
-            : changes;
+        if (changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated }))
+        {
+            throw new EtcdHostException(EtcdError.HostCaNotStaged, target.HostName, ca, target.StagingPath) { Subject = target.Member };
+        }
+
+        return changes;
     }
 
     private static string CaPath(MemberTarget target)

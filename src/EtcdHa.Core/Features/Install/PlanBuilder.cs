@@ -95,11 +95,21 @@ internal sealed class PlanBuilder(
 
     private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDirectory, StringComparison.Ordinal);
 
-    private static string Effect(EtcdQuorumDecision? decision) => decision is null ? "the effect on quorum is unknown"
-        : $"{decision.Remaining} of {decision.Voters} stay healthy, quorum {decision.Quorum}"
-            + (decision.Reason == EtcdQuorumReason.QuorumAlreadyLost ? ": quorum is already lost"
-                : decision.KeepsQuorum ? ""
-                : ": QUORUM IS LOST until the member recovers");
+    private static string Effect(EtcdQuorumDecision? decision)
+    {
+        if (decision is null)
+        {
+            return "the effect on quorum is unknown";
+        }
+
+        string loss = decision switch
+        {
+            { Reason: EtcdQuorumReason.QuorumAlreadyLost } => ": quorum is already lost",
+            { KeepsQuorum: true } => "",
+            _ => ": QUORUM IS LOST until the member recovers",
+        };
+        return $"{decision.Remaining} of {decision.Voters} stay healthy, quorum {decision.Quorum}{loss}";
+    }
 
     private int OthersRunning(EtcdMember member) => hosts.Count(h => h.Host.IsEtcdRunning && h.Host.Member.Name != member.Name);
 }

@@ -24,9 +24,8 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // A cluster ID that only one of the two topologies has is ignored, because a new cluster's ID is saved outside the plan.
-            TopologyStore.FindStaged(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
-                && TopologyStore.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
+            IsStaged(topology, stagingPath)
+                ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, TopologyStore.StagedText(topology)),
             .. members.Zip(configs, (m, config) => Text("Write kubeadmcfg.yaml", m, folder, folder.KubeadmConfigPath(m), config)),
             ca is not null ? null
@@ -101,18 +100,45 @@ internal sealed record StagedPlan(
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
+    // A cluster ID that only one of the two topologies has is ignored, because a new cluster's ID is saved outside the plan.
+    private static bool IsStaged(EtcdTopology topology, string stagingPath)
+    {
+        if (TopologyStore.FindStaged(stagingPath) is not { } copy)
+        {
+            return false;
+        }
+
+        bool lacksId = copy.ClusterId is null || topology.ClusterId is null;
+        return lacksId && TopologyStore.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null });
+    }
+
     // The hosts already have the staged certificates, or will get them.
     private static IEnumerable<string> ExpiryWarnings(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
-        (string Name, DateTimeOffset? End)[] ending =
+        List<(string Name, DateTimeOffset Expiry)> expiring = [];
+        foreach (EtcdMember member in members)
+        {
+            foreach (string name in KubeadmCertificates.LeafNames)
+            {
+                string? pem = folder.Files.ReadText(folder.CertificatePath(member, name));
+                if (pem is not null && CertificateChecks.NotAfterOf(pem) is { } expiry
+                    && expiry < now + CertificateReview.ExpiryWarningPeriod)
+                {
+                    expiring.Add(($"{member} {name}", expiry));
+                }
+            }
+        }
+
+        if (expiring.Count == 0)
+        {
+            return [];
+        }
+
+        return
         [
-            .. members.SelectMany(_ => KubeadmCertificates.LeafNames, (m, name) => (Member: m, Path: folder.CertificatePath(m, name), name))
-                .Select(c => ($"{c.Member} {c.name}", folder.Files.ReadText(c.Path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null))
-                .Where(c => c.Item2 < now + CertificateReview.ExpiryWarningPeriod),
+            $"Certificates expire within 30 days, the first on {CertificateChecks.Time(expiring.Min(c => c.Expiry))}: "
+                + $"{string.Join(", ", expiring.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart.",
         ];
-        return ending.Length == 0 ? []
-            : [$"Certificates expire within 30 days, the first on {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
-                + $"{string.Join(", ", ending.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart."];
     }
 
     private static WorkstationStep? Text(string action, EtcdMember? member, StagingFolder folder, string path, string after)

@@ -31,10 +31,18 @@ internal static class StaticPodInstaller
             tools.Log.Warning(warning);
         }
 
-        (string? kubeadm, string manifest) = generator == EtcdManifestGenerator.Kubeadm
-            ? await HostKubeadm.ManifestAsync(session, target, cancellationToken)
-            : (null, target.Manifest);
-        manifest = kubeadm is null ? manifest : EtcdManifest.Customize(target.Topology, target.Member, manifest);
+        string? kubeadm = null;
+        string manifest;
+        if (generator == EtcdManifestGenerator.Kubeadm)
+        {
+            (kubeadm, manifest) = await HostKubeadm.ManifestAsync(session, target, cancellationToken);
+            manifest = EtcdManifest.Customize(target.Topology, target.Member, manifest);
+        }
+        else
+        {
+            manifest = target.Manifest;
+        }
+
         IReadOnlyList<StepChange> changes =
             [.. Decide(target, answer, manifest).Where(c => c.Step is not MoveAsideStep || c.Change == EtcdChange.MovedAside)];
         await StaleData.MoveAsync(session, changes, tools, cancellationToken);
@@ -123,7 +131,8 @@ internal static class StaticPodInstaller
     private static void RefuseOtherUser(MemberTarget target, string? found, PathState data)
     {
         AccessPolicy access = target.Access with { Needs = MemberSteps.Write };
-        if (data.Ids is { } owner && !access.CanUse(owner, data.Mode) && EtcdPod.Parse(found) is { } pod && pod.User != access.Etcd)
+        bool isInaccessible = data.Ids is { } owner && !access.CanUse(owner, data.Mode);
+        if (isInaccessible && EtcdPod.Parse(found) is { } pod && pod.User != access.Etcd)
         {
             throw new EtcdHostException(EtcdError.EtcdUserChanged, target.HostName, access.Etcd, target.Topology.DataDirectory, data.Owner)
             {

@@ -20,7 +20,11 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);
         ILookup<bool, EtcdDefragmentation> isWorthIt =
             members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.ShouldDefragment);
-        isWorthIt[false].ToList().ForEach(Context.Events.Detail);
+        foreach (EtcdDefragmentation unchanged in isWorthIt[false])
+        {
+            Context.Events.Detail(unchanged);
+        }
+
         return [.. isWorthIt[true]];
     }
 }

@@ -151,7 +151,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         long free = answer.Of(query)?.FreeBytes ?? throw answer.Unreadable();
         if (free < needed)
         {
-            (string freeText, string neededText) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
+            string freeText = EtcdHealthText.Size(free);
+            string neededText = EtcdHealthText.Size(needed);
             throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, freeText, neededText)
             {
                 Subject = member,

@@ -25,7 +25,8 @@ internal sealed record DefragmentationPolicy
     public bool ShouldDefragment(EtcdDefragmentation database)
     {
         long free = database.SizeBefore - (database.InUse ?? database.SizeBefore);
-        return (free >= Free && free * 100 >= database.SizeBefore * FreePercent)
-            || (database.SizeBefore > database.Quota * 0.8 && free > database.SizeBefore * 0.2);
+        bool exceedsThresholds = free >= Free && free * 100 >= database.SizeBefore * FreePercent;
+        bool relievesQuota = database.SizeBefore > database.Quota * 0.8 && free > database.SizeBefore * 0.2;
+        return exceedsThresholds || relievesQuota;
     }
 }

@@ -57,7 +57,10 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);
         }
 
-        Array.ForEach(await Context.StatusOfAsync(view, startable, cancellationToken), Context.Events.Detail);
+        foreach (EtcdMemberStatus status in await Context.StatusOfAsync(view, startable, cancellationToken))
+        {
+            Context.Events.Detail(status);
+        }
     }
 
     private async Task RequireHealthyAsync(ClusterView view, EtcdMember[] started, CancellationToken cancellationToken)

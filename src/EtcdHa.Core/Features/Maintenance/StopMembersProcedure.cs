@@ -34,6 +34,9 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
             => await MemberStop.StopAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), Topology, member, token),
             cancellationToken);
         ClusterView view = await ObserveAsync(cancellationToken);
-        Array.ForEach(await Context.StatusOfAsync(view, members, cancellationToken), Context.Events.Detail);
+        foreach (EtcdMemberStatus status in await Context.StatusOfAsync(view, members, cancellationToken))
+        {
+            Context.Events.Detail(status);
+        }
     }
 }

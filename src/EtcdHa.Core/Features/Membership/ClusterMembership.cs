@@ -53,8 +53,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Checks that the member's host does not belong to another cluster.</summary>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
-    public Task RequireNotForeignAsync(CancellationToken cancellationToken)
-        => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
+    public async Task RequireNotForeignAsync(CancellationToken cancellationToken)
+    {
+        if (context.Guard is { } guard)
+        {
+            await guard.CheckNewHostAsync(Member, cancellationToken);
+        }
+    }
 
     /// <summary>
     /// Checks that the member can join the cluster safely: no member starts with --force-new-cluster, and the etcd versions are compatible.
@@ -107,9 +112,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task<ClusterView> RequireHealthyAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await ObserveUntilAsync(IsHealthy, cancellationToken);
-        string why = view.Find(Member)?.Reason ?? "the member is not in etcd's member list";
-        return IsHealthy(view) ? view
-            : throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
+        if (!IsHealthy(view))
+        {
+            string why = view.Find(Member)?.Reason ?? "the member is not in etcd's member list";
+            throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
+        }
+
+        return view;
     }
 
     /// <summary>Checks whether the member's host has the record of an interrupted attempt at a change.</summary>
@@ -169,7 +178,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// again.
     /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
-        => _quorumGuard.Removal.RemoveAsync(Member, RemovedId = id, cancellationToken);
+    {
+        RemovedId = id;
+        return _quorumGuard.Removal.RemoveAsync(Member, id, cancellationToken);
+    }
 
     /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")

@@ -137,7 +137,10 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
 
         Topology = await new BackupSchedule(Context.With(changed.Topology)).SyncAsync(desired, desired.Members, cancellationToken);
-        warnings.OfType<string>().ToList().ForEach(Context.Events.Warning);
+        foreach (string warning in warnings.OfType<string>())
+        {
+            Context.Events.Warning(warning);
+        }
     }
 
     private async Task VerifyAsync(ClusterMembership changed, EtcdMembershipStatus status, CancellationToken cancellationToken)

@@ -26,7 +26,8 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
         ClusterMembership moved = state.Moved;
         EtcdMember member = request.Member;
         EtcdMember old = state.Before.Members.First(m => m.Name == member.Name);
-        (string oldUrl, string newUrl) = (member.ClientUrl(Context.Topology), moved.Member.ClientUrl(moved.Topology));
+        string oldUrl = member.ClientUrl(Context.Topology);
+        string newUrl = moved.Member.ClientUrl(moved.Topology);
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
         var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
 

@@ -41,9 +41,9 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
 
     protected override ProcedurePlan Plan(RepairMemberState state)
     {
-        (ClusterMembership leaving, ClusterMembership joining) = (state.Leaving, state.Joining);
+        ClusterMembership leaving = state.Leaving;
+        ClusterMembership joining = state.Joining;
         ClusterMembership removed = state.ChangesHost ? leaving : joining;
-        string newUrl = joining.Member.ClientUrl(joining.Topology);
         Phase[] replace =
         [
             new Phase("remove-member", $"Remove {Member} from the cluster")
@@ -72,16 +72,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             },
             .. state.IsStarted ? [] : replace,
             .. Join(joining, state.IsStarted),
-            .. Finish(
-                joining, joining.Topology, EtcdMembershipStatus.Replaced,
-                newUrl == Member.ClientUrl(leaving.Topology) ? null
-                    : $"{Member} now serves clients at {newUrl}. " + (Topology.ControlPlaneHosts().Count > 0
-                        ? $"To update the API servers, run: {CommandText.For(Context.Topology, "Update-EtcdExternalConfig")}"
-                        : "If API servers use this cluster, add their hosts to the topology with Copy-EtcdClientFiles, "
-                            + "and then run Update-EtcdExternalConfig."),
-                !state.ChangesHost || !leaving.Topology.HoldsCaKey(Member) ? null
-                    : $"The old host of {Member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
-                        + "or in a renamed directory beside it. Delete the key before the host is reused."),
+            .. Finish(joining, joining.Topology, EtcdMembershipStatus.Replaced, NewUrlWarning(state), OldCaKeyWarning(state)),
         ])
         {
             Preflight = state.IsStarted || state.HasPassedPreflight ? null : joining.Preflight(isCleared: true),
@@ -114,14 +105,43 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
         };
     }
 
+    private string? NewUrlWarning(RepairMemberState state)
+    {
+        string newUrl = state.Joining.Member.ClientUrl(state.Joining.Topology);
+        if (newUrl == Member.ClientUrl(state.Leaving.Topology))
+        {
+            return null;
+        }
+
+        string nextStep = Topology.ControlPlaneHosts().Count > 0
+            ? $"To update the API servers, run: {CommandText.For(Context.Topology, "Update-EtcdExternalConfig")}"
+            : "If API servers use this cluster, add their hosts to the topology with Copy-EtcdClientFiles, "
+                + "and then run Update-EtcdExternalConfig.";
+        return $"{Member} now serves clients at {newUrl}. {nextStep}";
+    }
+
+    private string? OldCaKeyWarning(RepairMemberState state)
+    {
+        EtcdTopology before = state.Leaving.Topology;
+        if (!state.ChangesHost || !before.HoldsCaKey(Member))
+        {
+            return null;
+        }
+
+        return $"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDirectory} "
+            + "or in a renamed directory beside it. Delete the key before the host is reused.";
+    }
+
     private string Summary(RepairMemberState state)
     {
         EtcdMember repaired = state.Joining.Member;
         string where = state.ChangesHost ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
-        string why = state.IsStarted ? "resumed"
-            : state.Listed is null ? "the member is missing from etcd's member list"
-            : state.DataFault is { } fault ? fault
-            : state.Listed.Reason;
+        string why = state switch
+        {
+            { IsStarted: true } => "resumed",
+            { Listed: { } listed } => state.DataFault ?? listed.Reason,
+            _ => "the member is missing from etcd's member list",
+        };
         return $"Replace member {Member} ({why}): remove the member from the cluster and add it again{where}. "
             + "Its data directory is renamed, not deleted";
     }

@@ -27,7 +27,8 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     public MigrationControlPlane(ClusterContext context, MigrationTopologies topologies, bool isUndo)
     {
-        (_topologies, _isUndo) = (topologies, isUndo);
+        _topologies = topologies;
+        _isUndo = isUndo;
         _context = context.With(topologies.With(isUndo ? topologies.Old : topologies.New));
         _hosts = new(_context);
     }
@@ -91,7 +92,12 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         {
             // The configuration must be updated, or the next 'kubeadm upgrade' would point the API server at an old member. If an
             // interrupted run has left no API server ready, the configuration can be read only after the API servers are updated.
-            _isConfigDue = _isUndo || _servers.Any(s => s.IsSwitched) ? true : throw ConfigRefused("read");
+            if (!_isUndo && !_servers.Any(s => s.IsSwitched))
+            {
+                throw ConfigRefused("read");
+            }
+
+            _isConfigDue = true;
         }
         else if (Combined.ManagedBy == EtcdManager.Kubeadm && !_isUndo)
         {
@@ -139,8 +145,21 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         }
 
         bool isSwitched = current.Intersect(NewEndpoints).Any();
-        IReadOnlyList<string> endpoints = !_isUndo ? NewEndpoints : !isSwitched ? current
-            : (await SavedValue.EtcdServers.ReadAsync(host.Session, cancellationToken))?.Split(',') ?? _context.Topology.ClientUrls();
+        IReadOnlyList<string> endpoints;
+        if (!_isUndo)
+        {
+            endpoints = NewEndpoints;
+        }
+        else if (isSwitched)
+        {
+            string? saved = await SavedValue.EtcdServers.ReadAsync(host.Session, cancellationToken);
+            endpoints = saved?.Split(',') ?? _context.Topology.ClientUrls();
+        }
+        else
+        {
+            endpoints = current;
+        }
+
         var update = new ApiServerUpdate(_context.Topology, _context.StagingPath, host.Client, host.ApiServer, _context.Log)
         {
             Endpoints = endpoints,
@@ -190,12 +209,18 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         {
             if (await ReadConfigAsync(cancellationToken) is (var session, var config))
             {
-                if (Edit(config) is var desired && desired == config.Text)
+                string desired = Edit(config);
+                if (desired == config.Text)
                 {
                     return;
                 }
 
-                string? previous = _isUndo ? null : IsSwitched(config) ? config.PreviousText : config.Text;
+                string? previous = null;
+                if (!_isUndo)
+                {
+                    previous = IsSwitched(config) ? config.PreviousText : config.Text;
+                }
+
                 await config.WithPreviousText(previous).WriteAsync(session, desired, cancellationToken);
             }
         }
@@ -227,15 +252,25 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                 $"Run 'kubectl edit {KubeadmConfigMap.Name}', and remove that argument.");
         }
 
-        string? text = _isUndo && !IsSwitched(config) ? config.Text
-            : _isUndo ? config.PreviousText is { } previous ? KubeadmEtcdSection.CopyFrom(previous, config.Text) : null
-            : config.Endpoints.SequenceEqual(NewEndpoints) ? config.Text
-            : config.WithEndpoints(NewEndpoints, _servers[0].Manifest);
+        string? text = _isUndo ? WithOldMembers(config) : WithNewMembers(config);
         return text ?? throw MigrationErrors.Refused(
             Combined, "the etcd section of kubeadm's ClusterConfiguration cannot be edited automatically",
             $"Run 'kubectl edit {KubeadmConfigMap.Name}', and "
             + (_isUndo ? "restore the previous etcd section." : $"set etcd.external.endpoints to {string.Join(", ", NewEndpoints)}."));
     }
+
+    private string? WithOldMembers(KubeadmConfigMap config)
+    {
+        if (!IsSwitched(config))
+        {
+            return config.Text;
+        }
+
+        return config.PreviousText is { } previous ? KubeadmEtcdSection.CopyFrom(previous, config.Text) : null;
+    }
+
+    private string? WithNewMembers(KubeadmConfigMap config)
+        => config.Endpoints.SequenceEqual(NewEndpoints) ? config.Text : config.WithEndpoints(NewEndpoints, _servers[0].Manifest);
 
     private EtcdClusterException ConfigRefused(string verb) => MigrationErrors.Refused(
         Combined, $"kubeadm's ClusterConfiguration could not be {verb} on any control plane host",

@@ -59,8 +59,13 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     protected override async Task<MigrationState> CheckAsync(MigrationState state, CancellationToken cancellationToken)
     {
         Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
-        TopologyRules.Validate(Topologies.Destination).Warnings.Except(TopologyRules.Validate(Context.Topology).Warnings).ToList()
-            .ForEach(Context.Events.Warning);
+        IEnumerable<string> newWarnings =
+            TopologyRules.Validate(Topologies.Destination).Warnings.Except(TopologyRules.Validate(Context.Topology).Warnings);
+        foreach (string warning in newWarnings)
+        {
+            Context.Events.Warning(warning);
+        }
+
         if (Topologies.NotInherited.ToArray() is [_, ..] flags)
         {
             Context.Events.Warning(
@@ -87,7 +92,10 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             ClusterMembership joining = For(Topologies.Combined, member);
             await joining.RequireNotForeignAsync(cancellationToken);
             await RequireOwnHostAsync(state, member, cancellationToken);
-            withOldData.AddRange(!state.IsListed(member) && await joining.HasOldDataAsync(cancellationToken) ? [member] : []);
+            if (!state.IsListed(member) && await joining.HasOldDataAsync(cancellationToken))
+            {
+                withOldData.Add(member);
+            }
         }
 
         return state with { WithOldData = withOldData };
@@ -95,8 +103,15 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
 
     // The run that finishes a paused migration keeps the record of the run that had -KeepOldMembers.
     private bool IsCurrent(OperationRecord? found)
-        => found is MigrationRecord recorded && recorded.NewMembers.SequenceEqual(Record.NewMembers)
-            && recorded.HasMoreSettings == Record.HasMoreSettings && (recorded.KeepsOldMembers || !KeepsOldMembers);
+    {
+        if (found is not MigrationRecord recorded)
+        {
+            return false;
+        }
+
+        bool isSameMigration = recorded.NewMembers.SequenceEqual(Record.NewMembers) && recorded.HasMoreSettings == Record.HasMoreSettings;
+        return isSameMigration && (recorded.KeepsOldMembers || !KeepsOldMembers);
+    }
 
     private Phase Pause => new("pause", "Stop before the old members are removed")
     {

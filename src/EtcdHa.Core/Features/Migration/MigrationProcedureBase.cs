@@ -52,7 +52,12 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         MigrationState state = new(
             Topologies, cluster, old, controlPlane,
             Topologies.Combined.Members.Zip(records).Where(r => r.Second.Count > 0).ToDictionary(r => r.First, r => r.Second[0]));
-        state = state.Conflict(_isUndo) is { } conflict ? throw conflict : await CheckAsync(state, cancellationToken);
+        if (state.Conflict(_isUndo) is { } conflict)
+        {
+            throw conflict;
+        }
+
+        state = await CheckAsync(state, cancellationToken);
         IEnumerable<EtcdSshTarget?> skipped =
             Topologies.Old.Where(m => IsKnownClient(m.Address)).Select(m => Context.Topology.FindControlPlaneHost(m.SshTargetOrDefault()));
         await ControlPlane.ObserveAsync(controlPlane.Where(t => !IsKnownClient(t.HostName) && !skipped.Contains(t)), cancellationToken);

@@ -35,22 +35,39 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         HostQuery<HostEtcd> query = HostEtcd.Query(context.Topology, member);
         HostAnswer answer = await session.QueryAsync([query, HostApiServer.Query], cancellationToken);
-        (HostEtcd etcd, HostApiServer apiServer) = (answer.Of(query), answer.Of(HostApiServer.Query));
-        string? unit = (etcd.Manifest ?? etcd.Stopped) is not null ? null
-            : etcd.Own is [{ } process] ? await session.QueryAsync(UnitOf(process), cancellationToken)
-            : await SavedValue.Unit.ReadAsync(session, cancellationToken);
+        HostEtcd etcd = answer.Of(query);
+        HostApiServer apiServer = answer.Of(HostApiServer.Query);
+        string? unit = null;
+        if (etcd is { Manifest: null, Stopped: null })
+        {
+            unit = etcd.Own is [{ } process]
+                ? await session.QueryAsync(UnitOf(process), cancellationToken)
+                : await SavedValue.Unit.ReadAsync(session, cancellationToken);
+        }
+
         return new(context, member, session, etcd, unit) { HasApiServer = apiServer.Text.Length > 0 || apiServer.Processes.Count > 0 };
     }
 
     /// <summary>Saves the name of the unit on the host, because it can be observed only while etcd runs.</summary>
-    public Task SaveUnitAsync(CancellationToken cancellationToken)
-        => Unit is null ? Task.CompletedTask : SavedValue.Unit.WriteAsync(Session, Unit, cancellationToken);
+    public async Task SaveUnitAsync(CancellationToken cancellationToken)
+    {
+        if (Unit is not null)
+        {
+            await SavedValue.Unit.WriteAsync(Session, Unit, cancellationToken);
+        }
+    }
 
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         HostEtcd now = await Session.QueryAsync(HostEtcd.Query(Topology, Member), cancellationToken);
-        await (Unit is null ? MemberStop.TakeManifestOutAsync(Session, Topology, Member, now, mayBeCrashing: false, cancellationToken)
-            : RunAsync("stop etcd", $"systemctl stop -- {PosixShell.Quote(Unit)}\n", cancellationToken));
+        if (Unit is null)
+        {
+            await MemberStop.TakeManifestOutAsync(Session, Topology, Member, now, mayBeCrashing: false, cancellationToken);
+        }
+        else
+        {
+            await RunAsync("stop etcd", $"systemctl stop -- {PosixShell.Quote(Unit)}\n", cancellationToken);
+        }
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Unit is null

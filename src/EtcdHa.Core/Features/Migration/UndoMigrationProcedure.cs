@@ -45,7 +45,8 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
                 Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(Topologies.Old, "delete the record")],
                 Apply = token =>
                 {
-                    TopologyStore.WriteStaged(Topology = original, Context.StagingPath);
+                    Topology = original;
+                    TopologyStore.WriteStaged(original, Context.StagingPath);
                     TopologyStore.UpdateFile(
                         original, Context.StagingPath, file => file with { Members = [.. file.Members.Where(IsOld)] },
                         Context.Events.Warning);
@@ -64,9 +65,14 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
     }
 
     protected override Task<MigrationState> CheckAsync(MigrationState state, CancellationToken cancellationToken)
-        => Topologies.Old.FirstOrDefault(member => !state.IsListed(member)) is { } removed
-            ? throw new EtcdClusterException(EtcdError.MigrationNotUndoable, Context.Topology, removed) { Subject = removed }
-            : Task.FromResult(state);
+    {
+        if (Topologies.Old.FirstOrDefault(member => !state.IsListed(member)) is { } removed)
+        {
+            throw new EtcdClusterException(EtcdError.MigrationNotUndoable, Context.Topology, removed) { Subject = removed };
+        }
+
+        return Task.FromResult(state);
+    }
 
     private bool IsOld(EtcdMember member) => Topologies.Old.Any(old => old.Name == member.Name);
 }

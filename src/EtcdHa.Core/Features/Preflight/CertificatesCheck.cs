@@ -29,9 +29,10 @@ internal sealed class CertificatesCheck : IHostCheck
 
         if (rows.All(r => r.Passed))
         {
-            DateTimeOffset first = rows.Min(r => r.NotAfter ?? DateTimeOffset.MaxValue);
-            string text = FormattableString.Invariant($"all certificates are valid; the first expires on {first.UtcDateTime:yyyy-MM-dd}");
-            return [Pass(EtcdHostCheckKind.Certificates, text, first)];
+            DateTimeOffset firstExpiry = rows.Min(r => r.NotAfter ?? DateTimeOffset.MaxValue);
+            string text =
+                FormattableString.Invariant($"all certificates are valid; the first expires on {firstExpiry.UtcDateTime:yyyy-MM-dd}");
+            return [Pass(EtcdHostCheckKind.Certificates, text, firstExpiry)];
         }
 
         return files.SelectMany(f => f.Findings, (file, finding) => (file.Row.Path, Finding: finding))

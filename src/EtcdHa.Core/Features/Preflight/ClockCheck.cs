@@ -16,9 +16,18 @@ internal static class ClockCheck
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];
-        return [.. samples.Select(s => s is null
-            ? [Unknown(EtcdHostCheckKind.Clock, "its time")]
-            : (IReadOnlyList<CheckResult>)[.. OfHost(s, offsets[(offsets.Length - 1) / 2], offsets.Length)])];
+        return [.. samples.Select(ResultsOf)];
+
+        IReadOnlyList<CheckResult> ResultsOf(ClockSample? sample)
+        {
+            if (sample is null)
+            {
+                return [Unknown(EtcdHostCheckKind.Clock, "its time")];
+            }
+
+            TimeSpan median = offsets[(offsets.Length - 1) / 2];
+            return [.. OfHost(sample, median, offsets.Length)];
+        }
     }
 
     private static IEnumerable<CheckResult> OfHost(ClockSample sample, TimeSpan median, int hosts)
@@ -30,17 +39,27 @@ internal static class ClockCheck
             : $"the host's clock is {DescribeSkew(skew)} the median time of {hosts} hosts (margin of error: {Seconds(sample.Uncertainty)})";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
-        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
-            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
-            : Pass(EtcdHostCheckKind.Clock, finding, skew);
+        if (certain > ErrorThreshold)
+        {
+            yield return Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew };
+        }
+        else if (certain > WarningThreshold)
+        {
+            yield return Warn(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew };
+        }
+        else
+        {
+            yield return Pass(EtcdHostCheckKind.Clock, finding, skew);
+        }
+
         if (sample.Offset.Duration() - sample.Uncertainty > ErrorThreshold)
         {
-            yield return Warn(
+            CheckResult warning = Warn(
                 EtcdHostCheckKind.Clock,
                 $"the host's clock is {DescribeSkew(sample.Offset)} the workstation's clock, which sets the start time of new certificates",
                 "Check the clocks of the host and the workstation, and correct the wrong one. "
-                    + "A host rejects certificates that are not yet valid according to its clock.") with
-            { Target = "workstation", Value = sample.Offset };
+                    + "A host rejects certificates that are not yet valid according to its clock.");
+            yield return warning with { Target = "workstation", Value = sample.Offset };
         }
     }
 

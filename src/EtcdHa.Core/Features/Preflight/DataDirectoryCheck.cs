@@ -22,21 +22,21 @@ internal sealed class DataDirectoryCheck : IHostCheck
 
         DataDirectoryState found = answer.Of(DataDirectoryState.Query(subject.Topology, subject.Member));
         DataOwnership evaluation = DataOwnership.Of(subject.Topology, subject.Member, found);
-        bool isBuilt = answer.State.Paths[MemberSteps.ManifestPath].Kind == PathKind.File;
-        return [Evaluate(subject, evaluation, found, isBuilt) with { Target = found.Path, Value = evaluation.Owner }];
+        bool isInstalled = answer.State.Paths[MemberSteps.ManifestPath].Kind == PathKind.File;
+        return [Evaluate(subject, evaluation, found, isInstalled) with { Target = found.Path, Value = evaluation.Owner }];
     }
 
-    private static CheckResult Evaluate(PreflightSubject subject, DataOwnership evaluation, DataDirectoryState found, bool isBuilt)
+    private static CheckResult Evaluate(PreflightSubject subject, DataOwnership evaluation, DataDirectoryState found, bool isInstalled)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DataDirectory;
-        EtcdStaleData how = subject.Options.StaleData;
+        EtcdStaleData staleData = subject.Options.StaleData;
         if (found.MissingMount is { } mount)
         {
             return Of(Kind, mount.Refusal(subject.HostName, subject.Member), subject.HostName);
         }
 
         string text = evaluation.Text;
-        string move = isBuilt
+        string move = isInstalled
             ? "Use -StagingPath to specify the staging folder of the cluster that is installed on this host. "
                 + "If you no longer need that cluster, run Uninstall-EtcdMember to uninstall the member and move its data aside."
             : "Do not start etcd on this data. If the data may be important, first find out which cluster it belongs to. "
@@ -44,12 +44,14 @@ internal sealed class DataDirectoryCheck : IHostCheck
         return evaluation.Owner switch
         {
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "has no member data" : "does not exist yet")}"),
-            EtcdDataOwner.ThisMember when isBuilt => Pass(Kind, text),
-            EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || evaluation.IsListed || EtcdIds.AreUnique(subject.Topology)
+            EtcdDataOwner.ThisMember when isInstalled => Pass(Kind, text),
+            EtcdDataOwner.ThisMember when staleData == EtcdStaleData.Adopt || evaluation.IsListed || EtcdIds.AreUnique(subject.Topology)
                 => Inform(Kind, text + ". The host has no manifest yet; when etcd starts, it will reuse this data"),
-            _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". The data will be moved aside, as requested"),
-            EtcdDataOwner.Unknown when isBuilt && how == EtcdStaleData.MoveAside => Warn(Kind, text, "Repair-EtcdMember moves it aside."),
-            EtcdDataOwner.Unknown when isBuilt && found.WrittenAt is null => Warn(
+            _ when staleData == EtcdStaleData.MoveAside && !isInstalled
+                => Inform(Kind, text + ". The data will be moved aside, as requested"),
+            EtcdDataOwner.Unknown when isInstalled && staleData == EtcdStaleData.MoveAside
+                => Warn(Kind, text, "Repair-EtcdMember moves it aside."),
+            EtcdDataOwner.Unknown when isInstalled && found.WrittenAt is null => Warn(
                 Kind, $"{found.Path} has no write-ahead log: etcd is starting for the first time, or its first start is failing",
                 "Run Test-EtcdClusterHealth -Wait to see whether etcd starts. If it does not, check the etcd container's log."),
             EtcdDataOwner.ThisMember => Warn(Kind, text + ". The host has no manifest, and etcd would reuse this data", move),

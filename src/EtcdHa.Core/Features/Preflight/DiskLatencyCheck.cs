@@ -59,7 +59,8 @@ internal static class DiskLatencyCheck
                 : Unknown(Kind, "its disk sync latency");
         }
 
-        double percentile = Within(0.99), ninety = Within(0.9);
+        double percentile = Within(0.99);
+        double ninety = Within(0.9);
         string finding = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, and 90 % within {ninety:0.0} ms");
         CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))

@@ -31,10 +31,10 @@ internal sealed class DiskSpaceCheck : IHostCheck
         foreach (string path in Paths(subject))
         {
             long own = path == subject.Topology.DataDirectory ? held : 0;
-            yield return (answer.Of(DiskSpace.Query(path)) is { } space
-                ? OfPath(subject, path, space.FreeBytes, own, space.FreeInodes)
-                : Unknown(EtcdHostCheckKind.DiskSpace, "the free space for " + path)) with
-            { Target = path };
+            CheckResult result = answer.Of(DiskSpace.Query(path)) is { } space
+                ? OfPath(subject, path, space.FreeBytes, own, space.FreeInodes) with { Value = space.FreeBytes }
+                : Unknown(EtcdHostCheckKind.DiskSpace, "the free space for " + path);
+            yield return result with { Target = path };
         }
     }
 
@@ -42,27 +42,44 @@ internal sealed class DiskSpaceCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskSpace;
         bool isData = path == subject.Topology.DataDirectory;
-        (long needed, long recommended) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
-            : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
-            : (4 * MiB, 16 * MiB);
+        (long needed, long recommended) = path switch
+        {
+            _ when isData => (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member)),
+            KubeletDirectory => (16 * MiB, 512 * MiB),
+            _ => (4 * MiB, 16 * MiB),
+        };
         string finding = $"{path} has {Size(free)}"
             + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
         string freeSpaceRemedy = $"Free up space on the file system of {path}";
-        CheckResult result = free + held < needed || inodes < InodeErrorThreshold
-            ? Error(
+        if (free + held < needed || inodes < InodeErrorThreshold)
+        {
+            return Error(
                 Kind,
                 $"{finding}; at least {Size(needed)} of free space and {InodeErrorThreshold} inodes are required",
-                $"{freeSpaceRemedy}.")
-            : inodes < InodeWarningThreshold
-                ? Warn(Kind, $"{finding}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
-            : free + held >= recommended ? Pass(Kind, finding)
-            : isData ? Warn(
+                $"{freeSpaceRemedy}.");
+        }
+
+        if (inodes < InodeWarningThreshold)
+        {
+            return Warn(
+                Kind, $"{finding}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.");
+        }
+
+        if (free + held >= recommended)
+        {
+            return Pass(Kind, finding);
+        }
+
+        if (isData)
+        {
+            return Warn(
                 Kind,
                 $"{finding}; {Size(recommended)} of free space is recommended "
                     + "(three times etcd's storage quota, to leave room for the database, snapshots and defragmentation)",
-                $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.")
-            : Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
-        return result with { Value = free };
+                $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.");
+        }
+
+        return Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
     }
 
     private static string[] Paths(PreflightSubject subject)

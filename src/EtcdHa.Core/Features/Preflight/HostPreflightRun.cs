@@ -55,9 +55,12 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
         catch (EtcdHaException e)
         {
-            EtcdHostCheckKind kind = e is EtcdSudoException ? EtcdHostCheckKind.Sudo
-                : e is EtcdHostException ? EtcdHostCheckKind.Shell
-                : EtcdHostCheckKind.Ssh;
+            EtcdHostCheckKind kind = e switch
+            {
+                EtcdSudoException => EtcdHostCheckKind.Sudo,
+                EtcdHostException => EtcdHostCheckKind.Shell,
+                _ => EtcdHostCheckKind.Ssh,
+            };
             _results.Enqueue(CheckResult.Of(kind, e, host.HostName));
         }
     }
@@ -104,10 +107,19 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     }
 
     /// <summary>Null if the host could not be inspected.</summary>
-    public bool? IsListening(int port) => Inspection is null ? null
-        : ListeningSocket.Read(Inspection).Any(
-            s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port) && !_probe.Values("exited").Contains($"{s.ProcessId}"))
-            || (_stopped.Values("listener-was").Contains("listening") && Inspection.Values("listener").Contains($"{port}"));
+    public bool? IsListening(int port)
+    {
+        if (Inspection is null)
+        {
+            return null;
+        }
+
+        bool hasRunningProcess = ListeningSocket.Read(Inspection).Any(
+            s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port) && !_probe.Values("exited").Contains($"{s.ProcessId}"));
+        bool hadTemporaryListener =
+            _stopped.Values("listener-was").Contains("listening") && Inspection.Values("listener").Contains($"{port}");
+        return hasRunningProcess || hadTemporaryListener;
+    }
 
     public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
 

@@ -36,21 +36,28 @@ internal static class ImageCheck
     {
         (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, inspection);
         string image = EtcdImage.For(subject.Topology);
-        CheckResult result = failure is { Id: EtcdError.ImageToolNotFound }
-                ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
-            : tool is null ? Inform(Kind, "not checked, because the container runtime could not be determined")
+        if (failure is { Id: EtcdError.ImageToolNotFound })
+        {
+            return CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning, Target = image };
+        }
+
+        CheckResult result = tool is null
+            ? Inform(Kind, "not checked, because the container runtime could not be determined")
             : Evaluate(Kind, tool, image, answer, "", "import the image on the host, for example with ctr -n k8s.io images import");
         return result with { Target = image };
     }
 
     /// <summary>Empty if the name of the sandbox (pause) image is unknown, or if the host has no tool for listing images.</summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
-        => ToolOf(subject, inspection) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
-            ? [Evaluate(
-                EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
-                $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime") with
-                { Target = image }]
-            : [];
+    {
+        if (ToolOf(subject, inspection) is not { Tool: { } tool, Runtime: { } runtime } || SandboxImage(subject, runtime) is not { } image)
+        {
+            return [];
+        }
+
+        string remedy = $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime";
+        return [Evaluate(EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox, remedy) with { Target = image }];
+    }
 
     private static string? SandboxImage(PreflightSubject subject, ObservedRuntime? runtime)
         => runtime is null ? null : ImagePuller.SandboxImage(runtime, subject.Topology);
@@ -65,10 +72,14 @@ internal static class ImageCheck
         EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string remedy)
     {
         string? found = answer.Value(prefix + "image")?.Trim();
-        if (found is null or not "")
+        if (found is null)
         {
-            return found is null ? Unknown(kind, $"whether {image} has been pulled")
-                : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
+            return Unknown(kind, $"whether {image} has been pulled");
+        }
+
+        if (found.Length > 0)
+        {
+            return Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
         }
 
         (string host, string port) = Registry(image);
@@ -92,7 +103,8 @@ internal static class ImageCheck
 
     private static (string Host, string Port) Registry(string image)
     {
-        string registry = ImageTool.RegistryOf(image) is not ImageTool.DockerHub and var named ? named : "registry-1.docker.io";
+        string named = ImageTool.RegistryOf(image);
+        string registry = named == ImageTool.DockerHub ? "registry-1.docker.io" : named;
         int colon = registry.LastIndexOf(':');
         return colon < 0 || registry.EndsWith(']')
             ? (registry.Trim('[', ']'), "443")

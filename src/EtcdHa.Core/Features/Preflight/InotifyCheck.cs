@@ -36,15 +36,24 @@ internal sealed class InotifyCheck : IHostCheck
 
         // A running kubelet already has its instances and watches. The kubelet and systemd each watch every cgroup.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
-        yield return !isRunning && instances < used + KubeletInstances ? Warn(
+        if (!isRunning && instances < used + KubeletInstances)
+        {
+            yield return Warn(
                 Kind,
                 $"fs.inotify.max_user_instances is {instances}, root already uses {used} inotify instances, "
                 + $"and the kubelet needs {KubeletInstances} more",
-                Remedy)
-            : !isRunning && watches < 2 * cgroups ? Warn(
+                Remedy);
+        }
+        else if (!isRunning && watches < 2 * cgroups)
+        {
+            yield return Warn(
                 Kind,
                 $"fs.inotify.max_user_watches is only {watches}, but the kubelet and systemd each need {cgroups} watches (one per cgroup)",
-                Remedy)
-            : Pass(Kind, $"{instances} instances and {watches} watches");
+                Remedy);
+        }
+        else
+        {
+            yield return Pass(Kind, $"{instances} instances and {watches} watches");
+        }
     }
 }

@@ -22,11 +22,21 @@ internal sealed class KubeadmCheck : IHostCheck
         bool isNeeded = subject.Options.Generator == EtcdManifestGenerator.Kubeadm;
         string? version = answer.Value("kubeadm");
         string desired = subject.Topology.KubernetesVersion;
-        string other = $"{(version is "" ? "unknown version" : version)}, but the topology specifies {desired}";
-        yield return version is null && isNeeded
-            ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmNotFound, subject.HostName), subject.HostName)
-            : version is null ? Inform(Kind, "not installed; EtcdHa generates the manifest without kubeadm")
-            : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired) ? Pass(Kind, version, version)
-            : (isNeeded ? Warn(Kind, other, Remedy) : Inform(Kind, other)) with { Value = version };
+        if (version is null)
+        {
+            yield return isNeeded
+                ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmNotFound, subject.HostName), subject.HostName)
+                : Inform(Kind, "not installed; EtcdHa generates the manifest without kubeadm");
+        }
+        else if (KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired))
+        {
+            yield return Pass(Kind, version, version);
+        }
+        else
+        {
+            string mismatch = $"{(version is "" ? "unknown version" : version)}, but the topology specifies {desired}";
+            CheckResult result = isNeeded ? Warn(Kind, mismatch, Remedy) : Inform(Kind, mismatch);
+            yield return result with { Value = version };
+        }
     }
 }

@@ -19,40 +19,54 @@ internal sealed class KubeletCheck : IHostCheck
         EtcdHostException? error = KubeletInstaller.UnusableReason(unit, facts.Version) is { } id
             ? new EtcdHostException(id, subject.HostName)
             : KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig);
-        return error is not null
-            ? [CheckResult.Of(EtcdHostCheckKind.Kubelet, error, subject.HostName)]
-            :
-            [
-                OfUnit(unit, answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File),
-                OfVersion(facts.Version!, subject.Topology.KubernetesVersion),
-            ];
+        if (error is not null)
+        {
+            return [CheckResult.Of(EtcdHostCheckKind.Kubelet, error, subject.HostName)];
+        }
+
+        bool isConfigured = answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
+        return [OfUnit(unit, isConfigured), OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
     }
 
     // A kubelet that was just installed from a package has no configuration, so it is normal for it to crash-loop.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
+        if (unit.IsRunning)
+        {
+            return Pass(EtcdHostCheckKind.Kubelet, "running");
+        }
+
         string state = $"{unit.ActiveState}, {unit.SubState}";
-        return unit.IsRunning ? Pass(EtcdHostCheckKind.Kubelet, "running")
-            : isConfigured ? Error(
-                EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
-                "Check journalctl -u kubelet on the host, or run Install-EtcdKubeletService to restart the kubelet and see why it exits.")
-                with
-            { IsFixedByInstall = true }
-            : Inform(
+        if (!isConfigured)
+        {
+            return Inform(
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), because the kubelet is not configured yet",
                 "Run Install-EtcdKubeletService to configure and start the kubelet.");
+        }
+
+        CheckResult error = Error(
+            EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
+            "Check journalctl -u kubelet on the host, or run Install-EtcdKubeletService to restart the kubelet and see why it exits.");
+        return error with { IsFixedByInstall = true };
     }
 
     private static CheckResult OfVersion(string version, string desired)
     {
         KubeletRelease? release = KubeletRelease.Read(version);
-        return release is null ? Unknown(EtcdHostCheckKind.KubeletVersion, "the kubelet's version")
-            : release == KubeletRelease.Read(desired) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
-            : Warn(
-                EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
-                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
-                + "The etcd manifest is generated for the version in the topology.")
-                with
-            { Value = version };
+        if (release is null)
+        {
+            return Unknown(EtcdHostCheckKind.KubeletVersion, "the kubelet's version");
+        }
+
+        if (release == KubeletRelease.Read(desired))
+        {
+            return Pass(EtcdHostCheckKind.KubeletVersion, version, version);
+        }
+
+        CheckResult warning = Warn(
+            EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
+            $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
+            + "The etcd manifest is generated for the version in the topology.");
+        return warning with { Value = version };
     }
 }

@@ -31,12 +31,12 @@ internal sealed class ManifestCheck : IHostCheck
         const string Remedy = "Move the file out of the manifest folder, unless its pod is meant to run.";
         foreach (string path in folder.Others.Order(StringComparer.Ordinal))
         {
-            yield return (folder.OtherEtcds.Contains(path)
+            CheckResult result = folder.OtherEtcds.Contains(path)
                 ? Error(
                     EtcdHostCheckKind.ManifestFolder,
                     $"{path} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies", Remedy)
-                : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy)) with
-            { Target = path };
+                : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy);
+            yield return result with { Target = path };
         }
     }
 
@@ -48,12 +48,22 @@ internal sealed class ManifestCheck : IHostCheck
         PathState found = answer.State.Paths[MemberSteps.ManifestPath];
         string? text = answer.Of(HostEtcd.ManifestQuery);
         string desired = EtcdManifest.Write(subject.Topology, subject.Member);
-        return found.Kind == PathKind.Absent ? Pass(Kind, "does not exist yet")
-            : found.Kind != PathKind.File
-                ? Error(Kind, "is not a regular file", "Move the directory, link or special file out of the manifest folder.")
-            : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "exists and matches the topology")
-            : Warn(Kind, text is "" ? Empty : "the manifest exists but does not match the topology", Remedy)
-                with
-            { IsFixedByInstall = true };
+        if (found.Kind == PathKind.Absent)
+        {
+            return Pass(Kind, "does not exist yet");
+        }
+
+        if (found.Kind != PathKind.File)
+        {
+            return Error(Kind, "is not a regular file", "Move the directory, link or special file out of the manifest folder.");
+        }
+
+        if (BootstrapFlags.Keep(subject.Topology, desired, text) == text)
+        {
+            return Pass(Kind, "exists and matches the topology");
+        }
+
+        string finding = text is "" ? Empty : "the manifest exists but does not match the topology";
+        return Warn(Kind, finding, Remedy) with { IsFixedByInstall = true };
     }
 }

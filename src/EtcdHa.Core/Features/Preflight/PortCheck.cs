@@ -77,16 +77,23 @@ internal sealed class PortCheck : IHostCheck
         foreach (string[] fields in answer.Rows("process", 3))
         {
             string? FieldOf(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
-            (string id, string unit, string program) = (fields[0], fields[1], fields[2]);
-            (string? user, string? name, string? data) = (FieldOf("user"), FieldOf("name"), FieldOf("data-dir"));
-            data = data is null ? null : volumes?.HostPath(data) ?? data;
+            string id = fields[0];
+            string unit = fields[1];
+            string program = fields[2];
+            string? user = FieldOf("user");
+            string? name = FieldOf("name");
+            string? data = FieldOf("data-dir");
+            if (data is not null)
+            {
+                data = volumes?.HostPath(data) ?? data;
+            }
+
             bool isEtcd = program == "etcd";
-            yield return new(
-                int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0,
-                $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
-                    + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")"),
-                isEtcd,
-                isEtcd && user is null && name == subject.Member.Name && data == subject.Topology.DataDirectory);
+            bool hasMemberSettings = name == subject.Member.Name && data == subject.Topology.DataDirectory;
+            string text = $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
+                + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")");
+            int processId = int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
+            yield return new(processId, text, isEtcd, IsMember: isEtcd && user is null && hasMemberSettings);
         }
     }
 
@@ -98,14 +105,17 @@ internal sealed class PortCheck : IHostCheck
         string port = $"the {desired.Use} port {target}";
         string another = $"assign a different {desired.Use} port to the member.";
         Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
-        CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
-            : holder is null ? Error(
+        CheckResult result = holder switch
+        {
+            null when socket is null => Pass(Kind, $"{port} is free"),
+            null => Error(
                 Kind, $"{port} is in use by an unknown process",
-                $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}")
-            : holder.IsMember ? Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}")
-            : Error(
+                $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}"),
+            { IsMember: true } => Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}"),
+            _ => Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"Stop the process that uses the port (and any service that starts that process), or {another}");
+                $"Stop the process that uses the port (and any service that starts that process), or {another}"),
+        };
         return result with { Target = target, Value = holder?.Id };
     }
 

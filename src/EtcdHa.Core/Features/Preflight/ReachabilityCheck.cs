@@ -61,19 +61,21 @@ internal static class ReachabilityCheck
         bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
         string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for connections from {from.Name} "
             + $"({from.Address}). Check the firewalls on both hosts and any firewall between them.";
-        return code == "0" ? Pass(Kind, $"{to.Name} accepts connections")
-            : code == "no-tool" ? Inform(Kind, "not tested: the host has no bash, python3 or nc")
-            : to.IsListening is null ? Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected")
-            : IsTimeout(code, output)
-                ? Error(
-                    Kind, $"{to.Name} did not respond within {PreflightFunctions.ConnectSeconds} s: packets are being dropped", open)
-            : isRefused && to.IsListening == false
-                ? Inform(Kind, $"not tested: nothing listens on {to.Name}, and EtcdHa started no temporary listener for the test")
-            : isRefused
-                ? Error(Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects the connection", open)
-            : Error(
+        return code switch
+        {
+            "0" => Pass(Kind, $"{to.Name} accepts connections"),
+            "no-tool" => Inform(Kind, "not tested: the host has no bash, python3 or nc"),
+            _ when to.IsListening is null => Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected"),
+            _ when IsTimeout(code, output)
+                => Error(Kind, $"{to.Name} did not respond within {PreflightFunctions.ConnectSeconds} s: packets are being dropped", open),
+            _ when isRefused && to.IsListening == false
+                => Inform(Kind, $"not tested: nothing listens on {to.Name}, and EtcdHa started no temporary listener for the test"),
+            _ when isRefused => Error(
+                Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects the connection", open),
+            _ => Error(
                 Kind, $"{to.Name} cannot be reached: {Reason(output)}",
-                "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'.");
+                "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'."),
+        };
     }
 
     public static string DescribeFailure(string code, string output)
@@ -83,7 +85,10 @@ internal static class ReachabilityCheck
     /// The text after the last colon, such as "Permission denied" in "mkdir: cannot create directory 'x': Permission denied".
     /// </summary>
     public static string Reason(string output)
-        => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
+    {
+        int colon = output.LastIndexOf(": ", StringComparison.Ordinal);
+        return colon < 0 ? output : output[(colon + 2)..];
+    }
 
     private static bool IsTimeout(string code, string output)
         => code is "124" or "143" || output.Contains("timed out", StringComparison.OrdinalIgnoreCase);

@@ -67,17 +67,26 @@ internal sealed class RuntimeCheck : IHostCheck
         string version = runtime.Version is null ? "" : " " + runtime.Version;
         yield return Pass(Kind, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
         bool isReported = runtime.ReportsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
-        if (runtime.CgroupDriver is { } driver)
+        if (runtime.CgroupDriver is not { } driver)
         {
-            yield return configured == driver ? Pass(Driver, $"the kubelet and the runtime both use the {driver} cgroup driver", driver)
-                : configured is null || isReported
-                    ? Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver)
-                : Error(
-                    Driver, $"the kubelet is configured for the {configured} cgroup driver, but {runtime.Runtime} uses {driver}",
-                    $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
-                        + $"Or select the {configured} driver in {runtime.DriverSetting} and restart the container runtime.")
-                    with
-                { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
+            yield break;
+        }
+
+        if (configured == driver)
+        {
+            yield return Pass(Driver, $"the kubelet and the runtime both use the {driver} cgroup driver", driver);
+        }
+        else if (configured is null || isReported)
+        {
+            yield return Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver);
+        }
+        else
+        {
+            CheckResult error = Error(
+                Driver, $"the kubelet is configured for the {configured} cgroup driver, but {runtime.Runtime} uses {driver}",
+                $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
+                    + $"Or select the {configured} driver in {runtime.DriverSetting} and restart the container runtime.");
+            yield return error with { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
         }
     }
 }

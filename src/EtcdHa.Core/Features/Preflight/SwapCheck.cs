@@ -20,12 +20,25 @@ internal sealed class SwapCheck : IHostCheck
         // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");
         string areas = string.Join(", ", lines.Skip(1));
-        yield return lines.Length == 0 ? Unknown(Kind, "whether swap is on")
-            : areas.Length == 0 ? Pass(Kind, "no swap")
-            : KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn")
-                ? Warn(Kind, $"swap is enabled on {areas}; the kubelet is configured to allow swap", Remedy)
-            : answer.State.Units[MemberSteps.KubeletUnit].IsRunning
-                ? Warn(Kind, $"swap is enabled on {areas}; the kubelet is running nevertheless", Remedy)
-            : Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy);
+        if (lines.Length == 0)
+        {
+            yield return Unknown(Kind, "whether swap is on");
+        }
+        else if (areas.Length == 0)
+        {
+            yield return Pass(Kind, "no swap");
+        }
+        else if (KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn"))
+        {
+            yield return Warn(Kind, $"swap is enabled on {areas}; the kubelet is configured to allow swap", Remedy);
+        }
+        else if (answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
+        {
+            yield return Warn(Kind, $"swap is enabled on {areas}; the kubelet is running nevertheless", Remedy);
+        }
+        else
+        {
+            yield return Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy);
+        }
     }
 }

@@ -70,14 +70,14 @@ internal sealed class WritablePathCheck : IHostCheck
         string reason = ReachabilityCheck.Reason(output);
         bool isDenied = reason.Contains("denied", StringComparison.OrdinalIgnoreCase)
             || reason.Contains("not permitted", StringComparison.OrdinalIgnoreCase);
-        return Error(
-            EtcdHostCheckKind.WritablePath,
-            $"{user} cannot write to {path}: {reason}",
-            !isDenied ? "Remount the file system as writable, or free up space on it. Check with findmnt -T and df."
-                : user == "root"
-                    ? "Even root is denied access, because of SELinux, AppArmor or an immutable file attribute. "
-                        + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d."
-                : "Give the SSH user a home directory that the user owns; kubeadmcfg.yaml is stored there. Check the owner with ls -ld.");
+        string remedy = isDenied switch
+        {
+            false => "Remount the file system as writable, or free up space on it. Check with findmnt -T and df.",
+            true when user == "root" => "Even root is denied access, because of SELinux, AppArmor or an immutable file attribute. "
+                + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d.",
+            true => "Give the SSH user a home directory that the user owns; kubeadmcfg.yaml is stored there. Check the owner with ls -ld.",
+        };
+        return Error(EtcdHostCheckKind.WritablePath, $"{user} cannot write to {path}: {reason}", remedy);
     }
 
     private static string[] Paths(PreflightSubject subject) =>

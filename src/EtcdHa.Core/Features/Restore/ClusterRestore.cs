@@ -87,13 +87,18 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
         state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
         _newestKnown ??= Math.Max(origin.HighestRevision, await NewestKnownAsync(state, state.Pending, cancellationToken));
+        OldHosts oldHosts = OldHosts.None;
+        if (state.Pending.Length > 0)
+        {
+            // A host that is gone costs a timeout, so the old hosts are inspected only once.
+            _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken);
+            oldHosts = _oldHosts;
+        }
+
         return state with
         {
             NewestKnownRevision = _newestKnown.Value,
-
-            // A host that is gone costs a timeout, so the old hosts are inspected only once.
-            OldHosts = state.Pending.Length == 0 ? OldHosts.None
-                : _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken),
+            OldHosts = oldHosts,
             IsLive = request.RollsBack && state.Pending.Length > 0
                 && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
             WithoutCertificates = ca.IsStaged
@@ -116,9 +121,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         {
             await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, token);
             EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, EtcdImage.For(target.Topology), "snapshot restore", token);
-            _tools[target.Member.Name] = tool.CanBumpRevision || request.MayKeepRevision
-                ? tool
-                : throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
+            if (!tool.CanBumpRevision && !request.MayKeepRevision)
+            {
+                throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
+            }
+
+            _tools[target.Member.Name] = tool;
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanBumpRevision))
         {
@@ -197,17 +205,17 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task BuildDataAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
-        RestoreSource here = state.Source;
-        if (here.Survivor is { } survivor)
+        RestoreSource source = state.Source;
+        if (source.Survivor is { } survivor)
         {
             context.Events.Progress(survivor, "Checking the member's data");
             RemoteFile kept = await RemoteFile.OpenAsync(
                 await context.Hosts.OpenAsync(survivor, cancellationToken), SnapshotPathOf(state), cancellationToken);
-            here = await here.FetchAsync(kept, context.StagingPath, cancellationToken);
+            source = await source.FetchAsync(kept, context.StagingPath, cancellationToken);
         }
 
-        await using FileStream? fetched = state.Source.File is null ? here.File : null;
-        EtcdSnapshot content = here.Content!;
+        await using FileStream? fetched = state.Source.File is null ? source.File : null;
+        EtcdSnapshot content = source.Content!;
         await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await restorer.DeleteStaleFilesAsync(content.Sha256, token);
@@ -221,7 +229,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             {
                 string size = EtcdHealthText.Size(content.Length);
                 await restorer.UploadAsync(
-                    here.File!, content.Sha256,
+                    source.File!, content.Sha256,
                     sent => context.Events.Progress(target.Member, $"Uploading: {EtcdHealthText.Size(sent)} of {size}"), token);
             }
 
@@ -319,10 +327,14 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         // The mark is written before the members start. If none of them could run yet, this command has started the cluster itself.
         bool hadStarted = state.Pending.Length == 0
             && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].IsInstalled);
-        bool lackedKey = state.Source.Content?.ClusterUid != restored.ClusterUid;
-        long written = hadStarted && position?.Revision is { } old
-            ? _verifiedRevision - old - (_verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0) - (lackedKey ? 1 : 0)
-            : 0;
+        long written = 0;
+        if (hadStarted && position?.Revision is { } old)
+        {
+            long bump = _verifiedRevision >= revisions.First ? revisions.BumpFor(old) : 0;
+            bool lackedKey = state.Source.Content?.ClusterUid != restored.ClusterUid;
+            written = _verifiedRevision - old - bump - (lackedKey ? 1 : 0);
+        }
+
         if (written > 0)
         {
             context.Events.Incomplete(new EtcdClusterException(EtcdError.RestoreAlreadyFinished, restored, written));
@@ -419,9 +431,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         return ca;
     }
 
-    private RestoreSource OpenSource(CancellationToken cancellationToken) => request.SnapshotPath is { } path
-        ? RestoreSource.Of(_snapshot ??= OpenSnapshot.Of(path, cancellationToken), request, cancellationToken)
-        : new(request.Survivor!) { Survivor = context.Topology.Members.First(m => m.Name == request.Survivor) };
+    private RestoreSource OpenSource(CancellationToken cancellationToken)
+    {
+        if (request.SnapshotPath is not { } path)
+        {
+            return new(request.Survivor!) { Survivor = context.Topology.Members.First(m => m.Name == request.Survivor) };
+        }
+
+        _snapshot ??= OpenSnapshot.Of(path, cancellationToken);
+        return RestoreSource.Of(_snapshot, request, cancellationToken);
+    }
 
     private async Task<RestoreState> WithSizesAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -444,8 +463,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore;
         EtcdTopology topology = context.Topology;
         var found = new ConcurrentDictionary<string, InspectedHost>(StringComparer.Ordinal);
-        var silent = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await context.With(context.Events with { HostFailed = (member, error) => silent[member.Name] = error.Message }).ForEachHostAsync(
+        var unreachable = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error.Message };
+        await context.With(events).ForEachHostAsync(
             topology.Members,
             async (member, token) =>
             {
@@ -454,10 +474,14 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
                 found[member.Name] = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
             },
             cancellationToken);
-        string[] unnamed = [.. silent.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
-        string why = string.Join("; ", unnamed.Select(name => silent[name].TrimEnd('.')));
-        return unnamed.Length == 0 ? found
-            : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
+        string[] unnamed = [.. unreachable.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
+        if (unnamed.Length > 0)
+        {
+            string why = string.Join("; ", unnamed.Select(name => unreachable[name].TrimEnd('.')));
+            throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
+        }
+
+        return found;
     }
 
     // The cluster may have regained its quorum during the upload, so the hosts are inspected again just before the members stop.

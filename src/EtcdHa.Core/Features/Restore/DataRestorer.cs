@@ -138,11 +138,12 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
                 """),
             ShortTime, cancellationToken);
-        _ = answer.ExitCode == MoveAsideScript.InUse
-            ? throw new EtcdHostException(
-                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory)
-            { Subject = target.Member }
-            : answer.ThrowIfFailed();
+        if (answer.ExitCode == MoveAsideScript.InUse)
+        {
+            throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory) { Subject = target.Member };
+        }
+
+        answer.ThrowIfFailed();
     }
 
     /// <summary>

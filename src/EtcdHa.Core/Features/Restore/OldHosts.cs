@@ -119,9 +119,15 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         return State.Gone;
     }
 
-    private static bool HasToken(InspectedHost host, EtcdTopology original) => EtcdIds.AreUnique(original)
-        && host.Etcd.Settings is { } settings && settings["name"] == host.Member.Name
-        && settings[MemberArguments.InitialClusterToken] == original.InitialClusterToken;
+    private static bool HasToken(InspectedHost host, EtcdTopology original)
+    {
+        if (!EtcdIds.AreUnique(original) || host.Etcd.Settings is not { } settings)
+        {
+            return false;
+        }
+
+        return settings["name"] == host.Member.Name && settings[MemberArguments.InitialClusterToken] == original.InitialClusterToken;
+    }
 
     private static async Task<bool> RespondsAsync(ClusterContext context, EtcdTopology alone, CancellationToken cancellationToken)
     {

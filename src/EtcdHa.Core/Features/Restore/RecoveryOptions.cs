@@ -38,7 +38,12 @@ internal static class RecoveryOptions
             Command = action.Command,
         };
         object? path = action.Parameters.GetValueOrDefault(RestoreAdvice.SnapshotPath);
-        return facts.Snapshots.FirstOrDefault(s => s.Content.Path.Equals(path)) is not var (snapshot, backup) ? option : option with
+        if (facts.Snapshots.FirstOrDefault(s => s.Content.Path.Equals(path)) is not var (snapshot, backup))
+        {
+            return option;
+        }
+
+        return option with
         {
             Source = snapshot.Path,
             AvailableData = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
@@ -82,11 +87,22 @@ internal static class RecoveryOptions
     }
 
     private static string DescribeData(ClusterFacts facts, EtcdMember member)
-        => facts.HostOf(member) is not { } host
-            ? $"the host does not answer ({facts.HostErrors.GetValueOrDefault(member.Name)?.TrimEnd('.')})"
-            : NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is { } obstacle ? obstacle.Message
-            : host.Etcd.Data.Owner == EtcdDataOwner.ThisCluster
-                ? $"{facts.Topology.DataDirectory} holds the data of member {host.MemberId} of this cluster"
-            : host.Etcd.Data.Text is { Length: > 0 } text ? text
-            : "no data";
+    {
+        if (facts.HostOf(member) is not { } host)
+        {
+            return $"the host does not answer ({facts.HostErrors.GetValueOrDefault(member.Name)?.TrimEnd('.')})";
+        }
+
+        if (NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is { } obstacle)
+        {
+            return obstacle.Message;
+        }
+
+        if (host.Etcd.Data.Owner == EtcdDataOwner.ThisCluster)
+        {
+            return $"{facts.Topology.DataDirectory} holds the data of member {host.MemberId} of this cluster";
+        }
+
+        return host.Etcd.Data.Text is { Length: > 0 } text ? text : "no data";
+    }
 }

@@ -18,7 +18,8 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>, or the CA or its key is invalid.</exception>
     public static RestoreCa Of(ClusterContext context, RestoreRequest request)
     {
-        (StagingFolder folder, DateTimeOffset now) = (context.Staging, context.Clock.GetUtcNow());
+        StagingFolder folder = context.Staging;
+        DateTimeOffset now = context.Clock.GetUtcNow();
         bool isStaged = folder.HasCertificates || File.Exists(folder.CaCertificatePath);
 
         // An import that was interrupted between the key and the certificate is repeated.

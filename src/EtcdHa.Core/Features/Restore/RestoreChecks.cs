@@ -63,7 +63,8 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
 
         foreach (EtcdMember member in state.Pending)
         {
-            (InspectedHost host, string name) = (state.Hosts[member.Name], context.Hosts.NameOf(member));
+            InspectedHost host = state.Hosts[member.Name];
+            string name = context.Hosts.NameOf(member);
             long quota = EtcdQuota.Of(state.Desired, member);
             if (state.DatabaseSize >= Math.Max(quota, state.KeptQuota(member) ?? 0))
             {

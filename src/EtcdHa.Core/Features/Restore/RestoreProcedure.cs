@@ -20,22 +20,31 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
     private ControlPlaneHosts? _controlPlane;
 
-    private RestoreApiServers _apiServers = null!;
-
     private ClusterRestore Restore => field ??= new(Context, request, QuorumGuard);
+
+    private RestoreApiServers ApiServers
+    {
+        get => field ?? throw new InvalidOperationException("The API servers have not been inspected.");
+        set;
+    }
 
     protected override async ValueTask CloseAsync()
     {
         Restore.Dispose();
-        await (_controlPlane?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_controlPlane is not null)
+        {
+            await _controlPlane.DisposeAsync();
+        }
     }
 
     protected override ProcedurePlan Plan(RestoreState state)
     {
-        (EtcdTopology desired, EtcdMember[] open, string folder) = (state.Desired, state.Pending, RestoreRecord.Folder(state.Desired));
+        EtcdTopology desired = state.Desired;
+        EtcdMember[] pending = state.Pending;
+        string folder = RestoreRecord.Folder(desired);
         EtcdMember[] empty = [.. state.ToStop.Where(member => !state.IsLive && state.Hosts[member.Name].Data.Metadata is null)];
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
-        bool stopsSurvivor = open.Contains(state.Source.Survivor);
+        bool stopsSurvivor = pending.Contains(state.Source.Survivor);
         Phase saveSnapshot = SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive);
         EtcdTopology restored = desired;
         return new(Summary(state),
@@ -49,17 +58,17 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                         : Restore.Checks.RequireQuorumLostAsync(state, token),
                     token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
-                    token => _apiServers.RequireOriginalGoneAsync(token),
-                    token => _apiServers.RequireEncryptionKeysAsync(state.Source, request.MayLackEncryptionKeys, token),
+                    token => ApiServers.RequireOriginalGoneAsync(token),
+                    token => ApiServers.RequireEncryptionKeysAsync(state.Source, request.MayLackEncryptionKeys, token),
                 ],
-                Pending = Change.On(open, "pull the etcd image if it is missing"),
+                Pending = Change.On(pending, "pull the etcd image if it is missing"),
                 Apply = token => Restore.FindToolsAsync(state, token),
             },
             state.Ca.Phase(Context.With(desired), request.NewFile),
             CertificateReissue.For(Context.With(desired), state.WithoutCertificates, state.Ca.IsStaged),
             new("prepare", "Record on the hosts that a restore is in progress")
             {
-                Pending = Change.On(open, $"create {folder}"),
+                Pending = Change.On(pending, $"create {folder}"),
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
@@ -79,7 +88,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             }.When(stopsSurvivor),
             new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it to a folder beside the old data")
             {
-                Pending = Change.On(open, $"write the snapshot and the restored data to the folder {folder}"),
+                Pending = Change.On(pending, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
 
@@ -96,7 +105,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending =
                 [
                     .. stopsSurvivor || state.IsLive ? [] : stops,
-                    .. Change.On(open, $"rename {UnixPath.Join(desired.DataDirectory, "member")}, and put the new data in its place"),
+                    .. Change.On(pending, $"rename {UnixPath.Join(desired.DataDirectory, "member")}, and put the new data in its place"),
                 ],
                 Apply = token => Restore.SwapDataAsync(state, token),
                 IsPointOfNoReturn = true,
@@ -105,7 +114,11 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
                 Pending = Change.OnWorkstation("update the topology"),
-                Apply = async token => Topology = restored = await Restore.RecordAsync(state, token),
+                Apply = async token =>
+                {
+                    restored = await Restore.RecordAsync(state, token);
+                    Topology = restored;
+                },
             },
             .. Restore.Installer(state, () => restored).Phases,
             new("disarm-alarms", "Disarm the alarms that were saved in the snapshot")
@@ -117,12 +130,12 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Verify = token => Restore.VerifyAsync(state, token),
             },
-            new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{_apiServers.OutageNotice}")
+            new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{ApiServers.OutageNotice}")
             {
-                Pending = _apiServers.Changes,
-                Apply = _apiServers.RestartAsync,
+                Pending = ApiServers.Changes,
+                Apply = ApiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
-            }.When(_apiServers.Changes.Count > 0 || _apiServers.HasFailed),
+            }.When(ApiServers.Changes.Count > 0 || ApiServers.HasFailed),
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
@@ -130,7 +143,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 {
                     if (!request.IsCopy)
                     {
-                        Context.Events.Warning(_apiServers.Advice);
+                        Context.Events.Warning(ApiServers.Advice);
                     }
 
                     return Restore.CleanUpAsync(state, Topology, token);
@@ -139,8 +152,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         ])
         {
             Preflight = Restore.Preflight(state),
-            Notes = open.Length == 0 ? [] : Notes(state),
-            DataLoss = open.Length == 0 ? null : DataLoss(state),
+            Notes = pending.Length == 0 ? [] : Notes(state),
+            DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
                 : token => Context.LockReachableAsync([.. Topology.Members.Where(m => state.Hosts.ContainsKey(m.Name))], token),
@@ -150,8 +163,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     protected override async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
-        ControlPlaneHosts hosts = _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
-        _apiServers = new(Context.With(state.Desired), hosts.OpenAsync)
+        _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
+        ApiServers = new(Context.With(state.Desired), _controlPlane.OpenAsync)
         {
             Ca = state.Ca.Certificate,
             Missing = state.Missing,
@@ -162,22 +175,28 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             ],
             FollowsAddresses = request is { Original: not null, IsCopy: false },
         };
-        await _apiServers.InspectAsync(cancellationToken);
+        await ApiServers.InspectAsync(cancellationToken);
         return state;
     }
 
     private string Summary(RestoreState state)
     {
+        if (state.Pending.Length == 0)
+        {
+            return $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced";
+        }
+
         string hosts = string.Join(", ", state.Members.Select(m => request.Original is null ? m.Name : $"{m} ({m.Address})"));
-        string what = request.IsCopy ? $"Create {state.Desired}, a copy of {request.Original}, on {hosts} from"
-            : state.IsLive ? $"Roll back the running cluster {state.Desired} to"
-            : state.Dropped.Count > 0 ? $"Restore {hosts} as a cluster of one member from"
-            : $"Restore the cluster on {hosts} from";
-        return state.Pending.Length == 0
-            ? $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced"
-            : $"{what} {state.Source}. The old data is renamed, not deleted"
-                + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
-                + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
+        string what = state switch
+        {
+            _ when request.IsCopy => $"Create {state.Desired}, a copy of {request.Original}, on {hosts} from",
+            { IsLive: true } => $"Roll back the running cluster {state.Desired} to",
+            { Dropped.Count: > 0 } => $"Restore {hosts} as a cluster of one member from",
+            _ => $"Restore the cluster on {hosts} from",
+        };
+        return $"{what} {state.Source}. The old data is renamed, not deleted"
+            + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
+            + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
     }
 
     private string DataLoss(RestoreState state)
@@ -196,31 +215,51 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
     private string[] Notes(RestoreState state)
     {
-        string?[] lines =
-        [
-            state.Source.Backup is { HasLeader: false } ? "Backup: its member had no leader, so the data may be much older than the backup."
-                : state.Source.Backup is { IsAfterDataLoss: true } ? "Backup: it was taken after the cluster had lost data."
-                : null,
-            state.IsLive ? "Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it."
-                : request.RollsBack ? "Undo: no snapshot can be saved, because the cluster has no quorum."
-                : null,
-            state.Dropped.Count == 0 ? null
-                : $"Members: {string.Join(", ", state.Dropped)} will be removed from the topology. The cluster tolerates no failure "
-                    + "until you add members with Add-EtcdMember.",
-            !state.Ca.IsNew || request.IsCopy ? null
-                : $"Certificates: {Context.StagingPath} has no CA, so a new CA is created. Clients that are not in the topology's "
-                    + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.",
-            .. request.NewFile is null ? [] : RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"),
-        ];
-        return [.. lines.OfType<string>()];
+        List<string> notes = [];
+        if (state.Source.Backup is { HasLeader: false })
+        {
+            notes.Add("Backup: its member had no leader, so the data may be much older than the backup.");
+        }
+        else if (state.Source.Backup is { IsAfterDataLoss: true })
+        {
+            notes.Add("Backup: it was taken after the cluster had lost data.");
+        }
+
+        if (state.IsLive)
+        {
+            notes.Add("Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it.");
+        }
+        else if (request.RollsBack)
+        {
+            notes.Add("Undo: no snapshot can be saved, because the cluster has no quorum.");
+        }
+
+        if (state.Dropped.Count > 0)
+        {
+            notes.Add($"Members: {string.Join(", ", state.Dropped)} will be removed from the topology. The cluster tolerates no failure "
+                + "until you add members with Add-EtcdMember.");
+        }
+
+        if (state.Ca.IsNew && !request.IsCopy)
+        {
+            notes.Add($"Certificates: {Context.StagingPath} has no CA, so a new CA is created. Clients that are not in the topology's "
+                + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.");
+        }
+
+        if (request.NewFile is not null)
+        {
+            notes.AddRange(RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"));
+        }
+
+        return [.. notes];
     }
 
     // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.
     private Task ReportApiServers()
     {
-        if (_apiServers.HasFailed)
+        if (ApiServers.HasFailed)
         {
-            Context.Events.Incomplete(_apiServers.Failure(Restore.UndoCommand));
+            Context.Events.Incomplete(ApiServers.Failure(Restore.UndoCommand));
         }
 
         return Task.CompletedTask;

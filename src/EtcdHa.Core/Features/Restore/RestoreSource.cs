@@ -28,9 +28,12 @@ internal sealed record RestoreSource(string Id)
         EtcdSnapshot found = file.Read(cancellationToken);
         bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
-        return isIntact
-            ? new(found.Sha256) { File = file.Content, Content = found, Backup = BackupFiles.Of(found) }
-            : throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, string.Join("; ", found.Findings)) { Subject = found };
+        if (!isIntact)
+        {
+            throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, string.Join("; ", found.Findings)) { Subject = found };
+        }
+
+        return new(found.Sha256) { File = file.Content, Content = found, Backup = BackupFiles.Of(found) };
     }
 
     /// <summary>Downloads the surviving member's database, and verifies it like a snapshot.</summary>
@@ -45,12 +48,18 @@ internal sealed record RestoreSource(string Id)
             copy = OpenSnapshot.CreateTemporary(folder);
             string sha256 = await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, folder, cancellationToken);
-            RestoreSource fetched = found.Sha256 != sha256
-                    ? throw new EtcdClusterException(
-                        EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums")
-                : found.Integrity == EtcdSnapshotIntegrity.Invalid
-                    ? throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor }
-                : this with { File = copy, Content = found };
+            if (found.Sha256 != sha256)
+            {
+                throw new EtcdClusterException(
+                    EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums");
+            }
+
+            if (found.Integrity == EtcdSnapshotIntegrity.Invalid)
+            {
+                throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor };
+            }
+
+            RestoreSource fetched = this with { File = copy, Content = found };
             copy = null;
             return fetched;
         }
@@ -60,7 +69,10 @@ internal sealed record RestoreSource(string Id)
         }
         finally
         {
-            await (copy?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (copy is not null)
+            {
+                await copy.DisposeAsync();
+            }
         }
     }
 

@@ -121,12 +121,7 @@ internal static class RestoreTopology
             .. original.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
             .. original.ControlPlaneHosts().Select(host => host.HostName),
         ];
-        string? why = name == original.ToString() ? "the copy has the same name"
-            : copy.Name != name ? $"{copy.Path} describes the cluster {copy}"
-            : copy.Members.FirstOrDefault(m => used.Contains(m.Address)) is { } shared ? $"the original uses the host {shared.Address}"
-            : ClusterIdentity.Of(original).Owns(ClusterIdentity.Of(copy)) == Ownership.Ours ? $"{copy.Path} describes the original"
-            : null;
-        if (why is not null)
+        if (Overlap(original, copy, name, used) is { } why)
         {
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
         }
@@ -140,6 +135,26 @@ internal static class RestoreTopology
         Members = [member],
         CaKeyHost = topology.CaKeyHost is null || topology.HoldsCaKey(member) ? topology.CaKeyHost : EtcdTopology.NoCaKeyHost,
     };
+
+    private static string? Overlap(EtcdTopology original, EtcdTopology copy, string name, string[] usedHosts)
+    {
+        if (name == original.ToString())
+        {
+            return "the copy has the same name";
+        }
+
+        if (copy.Name != name)
+        {
+            return $"{copy.Path} describes the cluster {copy}";
+        }
+
+        if (copy.Members.FirstOrDefault(m => usedHosts.Contains(m.Address)) is { } shared)
+        {
+            return $"the original uses the host {shared.Address}";
+        }
+
+        return ClusterIdentity.Of(original).Owns(ClusterIdentity.Of(copy)) == Ownership.Ours ? $"{copy.Path} describes the original" : null;
+    }
 
     private static void RequireMembers(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)
     {

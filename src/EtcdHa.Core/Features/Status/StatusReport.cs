@@ -11,13 +11,14 @@ internal static class StatusReport
     public static (string Text, int ExitCode) For(EtcdStatusFormat format, IEnumerable<EtcdClusterStatus> clusters)
     {
         EtcdClusterStatus[] sorted = Sorted(clusters);
-        return (format switch
+        string text = format switch
         {
             EtcdStatusFormat.Json => Json(sorted),
             EtcdStatusFormat.Prometheus => string.Join('\n', StatusMetrics.Lines(sorted)),
             EtcdStatusFormat.Html => Html(sorted),
             _ => string.Join('\n', Nagios(sorted)),
-        }, ExitCode(sorted));
+        };
+        return (text, ExitCode(sorted));
     }
 
     /// <summary>Distinguishes clusters that have the same name.</summary>
@@ -40,10 +41,19 @@ internal static class StatusReport
     // The Nagios exit code: WARNING if a member has failed, and CRITICAL if the quorum is lost or a finding is critical. This follows
     // etcd's alert rules (contrib/mixin in its repository). With no cluster the code is UNKNOWN, so that a broken job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
-        => clusters.Any(s => s.State != EtcdClusterState.Unknown && s.Findings.Any(f => f.Severity == EtcdFindingSeverity.Critical)) ? 2
-            : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
-            : clusters.Any(s => s.State != EtcdClusterState.Ok) ? 1
-            : 0;
+    {
+        if (clusters.Any(s => s.State != EtcdClusterState.Unknown && s.Findings.Any(f => f.Severity == EtcdFindingSeverity.Critical)))
+        {
+            return 2;
+        }
+
+        if (clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown))
+        {
+            return 3;
+        }
+
+        return clusters.Any(s => s.State != EtcdClusterState.Ok) ? 1 : 0;
+    }
 
     private static string Html(EtcdClusterStatus[] clusters)
     {

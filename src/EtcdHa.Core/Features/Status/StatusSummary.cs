@@ -40,13 +40,8 @@ internal static class StatusSummary
         .. quorum.Members.OrderBy(m => m.DisplayName, StringComparer.Ordinal).Select(m => (string[])
         [
             m.DisplayName,
-            m.Member is not null && (m.PeerUrls.Count == 0 || MemberListRule.Find(quorum, m.Member) == m)
-                ? m.Member.Address
-                : string.Join(", ", m.PeerUrls.Select(url => m.Member is null ? MemberUrl.Parse(url)?.Host ?? url : url)),
-            m.ServingState == EtcdServingState.Serving ? "healthy"
-                : !m.HasStarted ? "never started"
-                : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
-                : m.Health is null ? "unknown" : "unreachable",
+            AddressOf(m, quorum),
+            HealthOf(m),
             m.IsLearner ? "learner" : m.Health?.Role ?? "",
             m.Health?.Version ?? "",
         ]),
@@ -54,7 +49,26 @@ internal static class StatusSummary
             .Select(m => (string[])[m.Name, m.Address, "not a member", "", ""]),
     ];
 
-    private static bool Answers(EtcdQuorumMember member) => member is { HasStarted: true, Health.MemberId: not null };
+    private static string AddressOf(EtcdQuorumMember entry, EtcdQuorum quorum)
+    {
+        if (entry.Member is not { } member)
+        {
+            return string.Join(", ", entry.PeerUrls.Select(url => MemberUrl.Parse(url)?.Host ?? url));
+        }
+
+        bool matchesTopology = entry.PeerUrls.Count == 0 || MemberListRule.Find(quorum, member) == entry;
+        return matchesTopology ? member.Address : string.Join(", ", entry.PeerUrls);
+    }
+
+    private static string HealthOf(EtcdQuorumMember entry) => entry switch
+    {
+        { ServingState: EtcdServingState.Serving } => "healthy",
+        { HasStarted: false } => "never started",
+        { Health: null } => "unknown",
+        { Health.MemberId: null } => "unreachable",
+        { IsLearner: true } => "not promoted",
+        _ => "unhealthy",
+    };
 
     private static IEnumerable<string[]> Facts(EtcdClusterStatus cluster)
     {
@@ -83,7 +97,15 @@ internal static class StatusSummary
         => findings.Where(f => f is { IsProblem: true, Actions.Count: > 0 }).Take(1).Select(f => $"  Runbook: Get-Help {f.Runbook}");
 
     private static string[] Section(string? heading, IEnumerable<string> content)
-        => content.ToArray() is not { Length: > 0 } lines ? [] : heading is null ? ["", .. lines] : ["", heading, .. lines];
+    {
+        string[] lines = [.. content];
+        if (lines.Length == 0)
+        {
+            return [];
+        }
+
+        return heading is null ? ["", .. lines] : ["", heading, .. lines];
+    }
 
     private static IEnumerable<string> Columns(string[][] rows) => rows.Select(
         row => "  " + string.Join("  ", row.Select((cell, column) => cell.PadRight(rows.Max(other => other[column].Length)))).TrimEnd());

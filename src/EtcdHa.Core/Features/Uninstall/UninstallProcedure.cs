@@ -70,7 +70,8 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     protected override async Task<UninstallState> ObserveAsync(CancellationToken cancellationToken)
     {
-        (ConcurrentDictionary<EtcdMember, InspectedHost> found, ConcurrentQueue<Failure> leftOut) = (new(), []);
+        ConcurrentDictionary<EtcdMember, InspectedHost> found = new();
+        ConcurrentQueue<Failure> leftOut = [];
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. request.Targets.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
@@ -110,7 +111,12 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         Context.Events.Progress(member, "Inspecting");
         HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
         InspectedHost host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
-        return NextStartRule.ForRemoval(session.HostName, Topology, member, host.Etcd) is { } refusal ? throw refusal : host;
+        if (NextStartRule.ForRemoval(session.HostName, Topology, member, host.Etcd) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        return host;
     }
 
     private Task RemoveAsync(InspectedHost[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(

@@ -30,29 +30,37 @@ internal static class ClusterDowngrade
         IEtcdClusterClient health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
     {
         var poll = new Poll(clock, StatusTimeout, TimeSpan.FromMilliseconds(500));
-        (long? answered, EtcdClusterException? refusal) = (null, null);
+        long? answered = null;
+        EtcdClusterException? refusal = null;
         while (true)
         {
             IReadOnlyList<EtcdEndpointHealth> rows = await health.CheckAsync(topology, cancellationToken);
             EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true).MaxBy(r => r.IsLeader == true);
-            EtcdEndpointHealth[] open = [.. rows.Where(r => !IsDone(r, target))];
-            if (endpoint is not null && open.Length == 0)
+            EtcdEndpointHealth[] pending = [.. rows.Where(r => !IsDone(r, target))];
+            if (endpoint is not null && pending.Length == 0)
             {
                 return;
             }
 
-            bool isTaken = rows.Any(r => r.DowngradeTarget is not null) == target is not null;
-            refusal = isTaken ? null : refusal;
+            bool isDowngrading = rows.Any(r => r.DowngradeTarget is not null);
+            bool isApplied = target is null ? !isDowngrading : isDowngrading;
+            if (isApplied)
+            {
+                refusal = null;
+            }
+
             bool isDoubtful = answered is { } at && clock.GetElapsedTime(at) < ConfirmationDelay;
             if (refusal is null ? poll.IsExpired : !isDoubtful)
             {
-                string why = string.Join("; ", open.Select(r => r.HasQuorum == true
+                string why = string.Join("; ", pending.Select(r => r.HasQuorum == true
                     ? $"{r.Member} has storage version {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no healthy member"));
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
             // Turn the mode on only if all members respond, because every member's storage version must be checked.
-            if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
+            bool mayRequest = target is null || rows.All(r => r.HasQuorum == true);
+            bool needsRequest = !isDoubtful && !isApplied;
+            if (needsRequest && mayRequest && endpoint is not null)
             {
                 try
                 {

@@ -21,7 +21,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
     // How long to wait for the cluster version after all members run the new version. The leader checks their versions every 4 s.
-    private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ClusterVersionTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
 
@@ -56,9 +56,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>An unhealthy member that may only need more time to start after an interrupted upgrade; null if there is none.</summary>
-    public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
-        .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
-            && view.Hosts[m.Name].IsKubeletRunning);
+    public EtcdMember? Starting
+        => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member).OfType<EtcdMember>().FirstOrDefault(MayStart);
 
     private EtcdTopology Now => view.Quorum.Topology;
     private Version? Next => VersionOf(Hops is [var first, ..] ? first : desired);
@@ -77,7 +76,14 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Checks whether the desired version starts or continues a downgrade. False if it rolls one back.</summary>
     /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public bool IsDowngradeDirection(bool wasBegun)
-        => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
+    {
+        if (DowngradesData || VersionOf(desired) < _oldest)
+        {
+            return true;
+        }
+
+        return IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max();
+    }
 
     /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. etcd never reports one between patch releases, and
     /// stops reporting one between minor versions as soon as a downgraded member becomes the leader.</param>
@@ -139,28 +145,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<UpgradeCheck> Evaluate()
     {
-        // An interrupted upgrade can leave an unhealthy member whose manifest has neither the oldest running version nor the next one. That
-        // is only a warning, because this upgrade replaces the manifest. Any other unhealthy member is an error.
-        string[] left =
-        [
-            .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
-                .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
-                .Select(m => $"{m.DisplayName}: {m.Reason}"),
-        ];
-        string[] problems =
-        [
-            .. view.Quorum.Problems.Except(left),
-            .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
-        ];
-        yield return problems.Length == 0 && left.Length == 0
-                ? Row(UpgradeCheckKind.Health, "all members are healthy, and no alarm is active")
-            : problems.Length == 0
-                ? Row(
-                    UpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
-                    $"The unhealthy member is updated to etcd {Next} first. After that member is healthy, the other members are updated.")
-            : Row(
-                UpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
-                "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
+        yield return CheckHealth();
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
@@ -227,14 +212,21 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public static async Task<bool> WaitForClusterVersionAsync(
         IEtcdClusterClient health, EtcdTopology topology, TimeProvider clock, CancellationToken cancellationToken)
     {
-        return await new Poll(clock, FollowTime, TimeSpan.FromSeconds(1)).UntilAsync(FollowsNowAsync, yes => yes, cancellationToken);
+        var poll = new Poll(clock, ClusterVersionTimeout, TimeSpan.FromSeconds(1));
+        return await poll.UntilAsync(IsCurrentAsync, isCurrent => isCurrent, cancellationToken);
 
-        async Task<bool> FollowsNowAsync()
+        async Task<bool> IsCurrentAsync()
         {
             string? version = await health.ClusterVersionAsync(topology, topology.Members[0], cancellationToken);
             return version?.StartsWith($"{VersionOf(topology)?.ToString(2)}.", StringComparison.Ordinal) == true
                 && (await health.CheckAsync(topology, cancellationToken)).All(row => row.DowngradeTarget is null);
         }
+    }
+
+    private bool MayStart(EtcdMember member)
+    {
+        bool hasExpectedVersion = Installed(view, member) is { } installed && (installed == Next || installed == _oldest);
+        return hasExpectedVersion && view.Hosts[member.Name].IsKubeletRunning;
     }
 
     // Returns the etcd version in the member's static pod manifest, whether or not etcd is running.
@@ -258,6 +250,38 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));
 
+    private UpgradeCheck CheckHealth()
+    {
+        // An interrupted upgrade can leave an unhealthy member whose manifest has neither the oldest running version nor the next one. That
+        // is only a warning, because this upgrade replaces the manifest. Any other unhealthy member is an error.
+        string[] left =
+        [
+            .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
+                .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
+                .Select(m => $"{m.DisplayName}: {m.Reason}"),
+        ];
+        string[] problems =
+        [
+            .. view.Quorum.Problems.Except(left),
+            .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
+        ];
+        if (problems.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
+                "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
+        }
+
+        if (left.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
+                $"The unhealthy member is updated to etcd {Next} first. After that member is healthy, the other members are updated.");
+        }
+
+        return Row(UpgradeCheckKind.Health, "all members are healthy, and no alarm is active");
+    }
+
     // Returns advice if the version is too old to start with the cluster's data; otherwise null.
     private string? RollbackRemedy(Version version)
     {
@@ -268,14 +292,21 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
         const string Snapshot = "The data from before the upgrade can only be restored from a snapshot.";
         IReadOnlyList<Version> path = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
-        Version[] able = [.. path.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
-        return able.Length < path.Count
-                ? "Only etcd 3.6 and newer can convert their data for the previous minor version. "
-                    + (able.Length > 0 ? $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", able.AsEnumerable())}. " : "")
-                    + Snapshot
-            : path.Count > 1 ? $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}."
-            : MayDowngrade ? null
-            : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
+        Version[] reachable = [.. path.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
+        if (reachable.Length < path.Count)
+        {
+            string alternative = reachable.Length == 0
+                ? ""
+                : $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", reachable.AsEnumerable())}. ";
+            return "Only etcd 3.6 and newer can convert their data for the previous minor version. " + alternative + Snapshot;
+        }
+
+        if (path.Count > 1)
+        {
+            return $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}.";
+        }
+
+        return MayDowngrade ? null : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
     }
 
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
@@ -373,16 +404,22 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private UpgradeCheck CheckImages(string[][] lacking)
     {
         (EtcdMember Member, string[] Images)[] hosts = [.. Now.Members.Zip(lacking).Where(h => h.Second.Length > 0)];
-        string[] silent = [.. hosts.Where(h => h.Images is [""]).Select(h => h.Member.Name)];
+        string[] unreachable = [.. hosts.Where(h => h.Images is [""]).Select(h => h.Member.Name)];
+        if (unreachable.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Image, $"{string.Join(", ", unreachable)} cannot be reached by SSH", EtcdCheckSeverity.Error,
+                "Run Test-EtcdHost to find the cause.");
+        }
+
+        if (hosts.Length == 0)
+        {
+            return Row(UpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()));
+        }
+
         IEnumerable<string> absent = hosts.SelectMany(h => h.Images, (h, image) => (h.Member, image)).GroupBy(h => h.image)
             .Select(g => $"{g.Key} ({string.Join(", ", g.Select(h => h.Member))})");
-        return silent.Length > 0
-                ? Row(
-                    UpgradeCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
-                    "Run Test-EtcdHost to find the cause.")
-            : hosts.Length == 0
-                ? Row(UpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
-            : Row(UpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
+        return Row(UpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
     }
 
     private HostQuery<IReadOnlyList<CheckResult>> DiskSpace(EtcdMember member)

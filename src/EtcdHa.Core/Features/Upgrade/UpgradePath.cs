@@ -36,7 +36,7 @@ internal static partial class UpgradePath
         // Normally the last hop changes the Kubernetes version, and with it the manifest's format. If an intermediate etcd version already
         // needs the new format, an extra hop before it changes the Kubernetes version. That hop is omitted if a member already runs the
         // intermediate version, as in a resumed upgrade or a rollback.
-        List<EtcdTopology> links = [];
+        List<EtcdTopology> hops = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
@@ -47,14 +47,15 @@ internal static partial class UpgradePath
                 at = WithKubernetesVersion(at, desired);
                 if (next > running.Max() && VersionGate.Conflict(at) is null)
                 {
-                    links.Add(at);
+                    hops.Add(at);
                 }
             }
 
-            links.Add(at = WithTag(at, tag));
+            at = WithTag(at, tag);
+            hops.Add(at);
         }
 
-        return at.KubernetesVersion == desired.KubernetesVersion ? links : [.. links, WithKubernetesVersion(at, desired)];
+        return at.KubernetesVersion == desired.KubernetesVersion ? hops : [.. hops, WithKubernetesVersion(at, desired)];
     }
 
     private static EtcdTopology WithKubernetesVersion(EtcdTopology at, EtcdTopology desired)
@@ -64,12 +65,12 @@ internal static partial class UpgradePath
     public static EtcdTopology WithTag(EtcdTopology topology, string tag)
     {
         KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(topology.KubernetesVersion), tag);
-        bool isRead = topology.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api);
+        bool isApiSupported = topology.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api);
         return EtcdFlagNaming.Rename(topology with
         {
             ImageTag = tag,
             ImageDigest = tag == topology.ImageTag ? topology.ImageDigest : null,
-            KubeadmApiVersion = isRead ? topology.KubeadmApiVersion : release.ApiVersions[^1],
+            KubeadmApiVersion = isApiSupported ? topology.KubeadmApiVersion : release.ApiVersions[^1],
         });
     }
 
@@ -78,11 +79,14 @@ internal static partial class UpgradePath
     private static string TagLike(EtcdTopology now, string etcd)
     {
         string tag = EtcdImage.TagOf(now);
-        return !PlainVersion().IsMatch(etcd) || !Version().IsMatch(tag) ? etcd
-            : KubernetesReleases.All.SelectMany(r => r.EtcdTags).Select(t => t.Tag)
-                .Where(_ => (now.ImageRepository ?? now.ImageName) is null && char.IsDigit(tag[0]))
-                .FirstOrDefault(known => EtcdImage.VersionOf(known)?.ToString() == etcd)
-                ?? Version().Replace(tag, etcd, 1);
+        if (!PlainVersion().IsMatch(etcd) || !Version().IsMatch(tag))
+        {
+            return etcd;
+        }
+
+        bool usesKubeadmTags = (now.ImageRepository ?? now.ImageName) is null && char.IsDigit(tag[0]);
+        IEnumerable<string> knownTags = usesKubeadmTags ? KubernetesReleases.All.SelectMany(r => r.EtcdTags).Select(t => t.Tag) : [];
+        return knownTags.FirstOrDefault(known => EtcdImage.VersionOf(known)?.ToString() == etcd) ?? Version().Replace(tag, etcd, 1);
     }
 
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+\z", RegexOptions.CultureInvariant)]

@@ -110,7 +110,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             Context.Events.Progress(starting, "Waiting for the member to become healthy");
             await poll.PauseAsync(cancellationToken);
-            upgrade = UpgradeOf(view = await ObserveClusterAsync(cancellationToken));
+            view = await ObserveClusterAsync(cancellationToken);
+            upgrade = UpgradeOf(view);
         }
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
@@ -118,7 +119,11 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         // -HoldLast prefers the leader, which avoids a leadership transfer. The choice stays even if the leader changes, because the
         // operator confirms a plan that names this member.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
-        _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
+        if (!old.Contains(_held))
+        {
+            _held = old.MaxBy(m => view.Find(m)!.IsLeader);
+        }
+
         ManifestChange change = request.KubernetesVersion is null ? ManifestChange.EtcdVersion : ManifestChange.KubernetesVersion;
         var state = new UpgradeState(upgrade, view, _held, null)
         {
@@ -131,11 +136,13 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
 
         EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
+        bool changesNoMember = plan is { IsEmpty: true } && upgrade.Hops.Count == 1 && _held is null;
+        bool isTopologyCurrent = (first.ImageTag, first.KubernetesVersion) == (Topology.ImageTag, Topology.KubernetesVersion);
+        bool mayBeUpToDate = changesNoMember && !Context.Staging.IsDowngrading && isTopologyCurrent;
         return state with
         {
             FirstPlan = plan,
-            IsUpToDate = plan is { IsEmpty: true } && upgrade.Hops.Count == 1 && _held is null && !Context.Staging.IsDowngrading
-                && (first.ImageTag, first.KubernetesVersion) == (Topology.ImageTag, Topology.KubernetesVersion)
+            IsUpToDate = mayBeUpToDate
                 && await OperationRecord.FindAsync(Context.Hosts, Topology.Members, OperationKind.Upgrade, cancellationToken) is [],
         };
 
@@ -235,11 +242,15 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         // Connect to every host, because deciding whether the upgrade can be rolled back requires the state of every member.
         await Task.WhenAll(Topology.Members.Select(m => Context.Hosts.OpenAsync(m, cancellationToken)));
         ClusterView view = await ObserveClusterAsync(cancellationToken);
-        return ClusterUpgrade.RollbackTarget(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
-            : throw new EtcdClusterException(EtcdError.UpgradeRollbackUnavailable, Topology, ClusterUpgrade.Versions(view))
+        if (ClusterUpgrade.RollbackTarget(view, Context.Staging.IsDowngrading) is not { } before)
+        {
+            throw new EtcdClusterException(EtcdError.UpgradeRollbackUnavailable, Topology, ClusterUpgrade.Versions(view))
             {
                 Subject = view.Quorum,
             };
+        }
+
+        return (view, before);
     }
 
     private void Require(IReadOnlyList<UpgradeCheck> checks)

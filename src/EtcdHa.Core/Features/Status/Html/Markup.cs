@@ -35,7 +35,14 @@ internal readonly record struct Markup(string Html)
         foreach (char c in text)
         {
             bool isHidden = c is not '\n' && (char.IsControl(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format);
-            _ = isHidden ? visible.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}") : visible.Append(c);
+            if (isHidden)
+            {
+                visible.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
+            }
+            else
+            {
+                visible.Append(c);
+            }
         }
 
         return WebUtility.HtmlEncode(visible.ToString());
