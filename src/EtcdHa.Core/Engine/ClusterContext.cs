@@ -122,7 +122,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
         return quorumGuard.RollAsync(
             members, DisruptAsync, Events.HostFailed,
-            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
+            Events.ReportSkipped,
             cancellationToken, areCutOff, step);
 
         async Task DisruptAsync(EtcdMember member, CancellationToken token)

@@ -30,4 +30,8 @@ internal record RunEvents
     public Action<object> Detail { get; init; } = _ => { };
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
+
+    /// <summary>Reports to <see cref="HostFailed"/> that a member was not changed, because the work on another member failed.</summary>
+    public void ReportSkipped(EtcdMember member, EtcdMember failed)
+        => HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name));
 }

@@ -86,7 +86,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             {
                 foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
                 {
-                    events.HostFailed(other, new EtcdClusterException(EtcdError.MemberSkipped, other, member.Name));
+                    events.ReportSkipped(other, member);
                 }
 
                 throw new HostsFailedException();

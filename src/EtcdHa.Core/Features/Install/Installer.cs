@@ -234,7 +234,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             // The member on the failed host may be down, so no other member is restarted.
             foreach (EtcdMember member in rolling)
             {
-                Context.Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name));
+                Context.Events.ReportSkipped(member, failed);
             }
         }
         else if (rolling.Count > 0)
