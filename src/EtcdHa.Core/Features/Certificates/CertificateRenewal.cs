@@ -19,16 +19,8 @@ namespace EtcdHa.Core.Features.Certificates;
 /// Renews the leaf certificates of running members: issues them in the staging folder, copies them to the host, and verifies that the
 /// member presents them. No restart is needed, because etcd rereads its certificate files for each connection.
 /// </summary>
-internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
+internal sealed partial class CertificateRenewal(ClusterContext context) : IDisposable
 {
-    // Within this time, the member must present its new certificate, and the other members must accept its new peer certificate.
-    private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
-
-    // For one request, including an SSH login.
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
-
-    private static readonly string[] Serving = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
-
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
@@ -40,36 +32,6 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// configuration.
     /// </summary>
     public bool IsTopologyNew { get; init; }
-
-    private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
-
-    private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
-
-    /// <summary>Inspects the members, and throws if the renewal cannot succeed.</summary>
-    /// <param name="names">kubeadm's file names without the extension, such as <c>etcd/server</c>.</param>
-    /// <param name="within">If set, a certificate is selected for renewal only if it is invalid or expires within this time.</param>
-    /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
-    /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
-    /// <exception cref="EtcdCertificateException">The CA has expired, is not a valid CA, or has no key.</exception>
-    public async Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
-        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
-        bool mustSign = true)
-    {
-        StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
-        if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
-        {
-            throw new EtcdCertificateException(
-                EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
-        }
-
-        var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
-        await context.OnHostsAsync(members, async (member, _, token) =>
-        {
-            context.Events.Progress(member, "Inspecting");
-            found[member.Name] = await ObserveAsync(member, ca, names, within, token);
-        }, cancellationToken);
-        return [.. members.Select(m => found[m.Name])];
-    }
 
     /// <summary>Renews one member at a time, and stops at the first failure.</summary>
     /// <param name="renewed">Called for each renewed certificate after the certificate has been verified.</param>
@@ -183,59 +145,6 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    private async Task<MemberRenewal> ObserveAsync(
-        EtcdMember member, StagedCa.Pair ca, IReadOnlyCollection<string> names, TimeSpan? within,
-        CancellationToken cancellationToken)
-    {
-        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-        EtcdCertificateStatus place = HostCertificates.TemplateFor(session, context.Topology, member);
-        var review = new CertificateReview(context.Clock.GetUtcNow(), within ?? TimeSpan.Zero);
-        Task<IReadOnlyList<PresentedCertificate>> shown = ReadPresentedAsync(member, cancellationToken);
-        ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
-        RequireExpectedPaths(session, member, seen);
-        RequireTrust(session, member, ca, seen);
-        EtcdCertificateStatus[] files =
-        [
-            .. MemberCertificates.Join(place, seen, await shown, review)
-                .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.CaName),
-        ];
-        string[] desired =
-        [
-            .. KubeadmCertificates.LeafNames.Except(_folder.UnusedCertificates(member))
-                .Where(name => names.Contains(name) && (within is null || NeedsRenewal(files, name))),
-        ];
-        if (member.HasOneCertificate(context.Topology) && desired.Intersect(Serving).Any())
-        {
-            desired = [.. Serving.Union(desired)];
-        }
-
-        RenewalSource source = RenewalSource.Ca;
-        if (_folder.HasExternalCa(member))
-        {
-            source = IsImported(member, files) ? RenewalSource.Imported : RenewalSource.Requests;
-        }
-
-        if (source == RenewalSource.Imported)
-        {
-            desired = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
-        }
-
-        if (desired.Contains(KubeadmCertificates.PeerName))
-        {
-            RequireSourceAddressesInSans(member, seen.Sources);
-        }
-
-        WarnAboutDroppedSans(member, files, desired);
-        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning)
-        {
-            Source = source,
-
-            // A certificate of another CA, or of another member, is not a model for the new one.
-            Current = files.Where(f => f.CaSha256 is not null && IsOfMember(member, f))
-                .ToDictionary(f => f.Name, f => CertificateDocument.TryRead(seen.Pems[f.Path], out _)!),
-        };
-    }
-
     private async Task IssueAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
@@ -254,128 +163,6 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             _folder.WriteKubeadmConfig(member, KubeadmConfigWriter.Write(context.Topology, member));
         }
     }
-
-    private bool IsOfMember(EtcdMember member, EtcdCertificateStatus file) => !Serving.Contains(file.Name)
-        || file.SubjectAlternativeName.Intersect([member.Address, member.DnsName, member.ClientHost(context.Topology)]).Any();
-
-    private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
-        .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
-
-    // Certificates from an external CA are ready if all are staged and valid, and at least one is newer than the host's.
-    private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
-        => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
-            && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
-
-    // The host can have the later certificate if someone renewed it from another workstation.
-    private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
-    {
-        CertificateDocument? staged = Staged(member, name);
-        EtcdCertificateStatus onHost = files.First(f => f.Name == name);
-        return staged?.Sha256 != onHost.Sha256 && !(onHost.NotBefore > staged?.NotBefore);
-    }
-
-    // Throws if etcd reads its certificates from other paths than the topology says. A renewal would then have no effect.
-    private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
-    {
-        string[] others =
-        [
-            .. seen.Files.Where(f => f.KeyPath is not null)
-                .SelectMany(f => new[] { (File: f.Name + ".crt", f.Path), (File: f.Name + ".key", Path: f.KeyPath!) })
-                .Where(f => f.Path != member.PathOf(context.Topology, f.File)).Select(f => f.Path),
-        ];
-        if (others.Length > 0)
-        {
-            throw new EtcdHostException(
-                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
-                context.Topology.CertificatesDirectory)
-            { Subject = member };
-        }
-    }
-
-    // Open peer connections survive a certificate change, so a rejected certificate would go unnoticed until etcd restarts. The test
-    // connections start on the member's host, because etcd also checks a peer's source address.
-    private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
-    {
-        const string Name = KubeadmCertificates.PeerName;
-        using EtcdClientCredentials peer = ClientCertificateFiles.Read(
-            _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
-        await using ISshTransport host = await context.Hosts.ConnectAsync(member, cancellationToken);
-        Poll poll = context.StartPoll(ServedTimeout);
-        EtcdMember[] refusing = [.. context.Topology.Members.Where(m => m.Name != member.Name)];
-        do
-        {
-            bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
-            refusing = [.. refusing.Where((_, i) => refused[i])];
-            if (refusing.Length == 0)
-            {
-                return;
-            }
-        }
-        while (await poll.NextAsync(cancellationToken));
-        string names = string.Join(", ", refusing.Select(m => m.Name));
-        throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
-    }
-
-    // False if the other member is unreachable.
-    private async Task<bool> IsRefusedAsync(
-        ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTimeout);
-        try
-        {
-            var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(context.Topology)), host.ConnectAsync);
-            return !await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
-        }
-        catch (EtcdConnectionException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return false;
-        }
-    }
-
-    // Throws unless every CA file that etcd uses contains the CA that signs the new certificates. etcd can have separate CA files for peers
-    // and for clients.
-    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair ca, ObservedCertificates seen)
-    {
-        string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
-        EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
-        if (CertificateDocument.ReadAll(seen.CaPem).Count(trusted => trusted?.Sha256 == signer) < files.Length)
-        {
-            string paths = string.Join(", ", files.Select(f => f.Path));
-            throw new EtcdHostException(EtcdError.RenewalCaMismatch, session.HostName, paths, _folder.CaCertificatePath)
-            {
-                Subject = member,
-            };
-        }
-    }
-
-    // etcd rejects a peer connection whose source address is not among the SANs of the peer certificate (listener_tls.go).
-    private void RequireSourceAddressesInSans(EtcdMember member, IReadOnlyList<string> sources)
-    {
-        CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
-        string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
-        if (missing.Length > 0)
-        {
-            throw new EtcdCertificateException(EtcdError.PeerSourceAddressNotInSan, member, missing) { Subject = member };
-        }
-    }
-
-    private void WarnAboutDroppedSans(EtcdMember member, EtcdCertificateStatus[] files, string[] names)
-    {
-        IEnumerable<EtcdCertificateStatus> serving = files.Where(f => names.Intersect(Serving).Contains(f.Name));
-        string lost = string.Join(", ", serving.SelectMany(f => f.SubjectAlternativeName.Except(
-            KubeadmCertificates.LeafOf(context.Topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
-        if (lost.Length > 0)
-        {
-            context.Log.Warning(
-                $"{member}: the new certificates will not contain the SANs {lost}, because the topology does not list them. "
-                + "Use -AddSan to keep them.");
-        }
-    }
-
-    private CertificateDocument? Staged(EtcdMember member, string name)
-        => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
     // A healthcheck-client certificate that was not renewed may have expired, so a temporary certificate is preferred to it.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
@@ -413,59 +200,6 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             .. config is null ? [] : MemberSteps.KubeadmConfig(context.Topology, config),
             .. MemberSteps.Certificates(context.Topology, member, PlannedFile.Of(files), new(etcdUser, KeepsExisting: true)),
         ];
-    }
-
-    private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
-        EtcdMember member, Dictionary<string, CertificateDocument> issued, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
-        CancellationToken cancellationToken)
-    {
-        HashSet<string> healthyBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
-
-        // A member whose server certificate has expired cannot answer. Expect an answer only if that certificate was renewed, or if the
-        // member answered before.
-        bool canAnswer = issued.ContainsKey(KubeadmCertificates.ServerName)
-            || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
-        Poll poll = context.StartPoll(context.Settings.HealthTimeout);
-        while (true)
-        {
-            IReadOnlyList<PresentedCertificate> shown = await ReadPresentedAsync(member, cancellationToken);
-            IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
-            var serials = shown.Where(s => s.Pem is not null)
-                .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
-            PresentedCertificate? other = shown.FirstOrDefault(s => s.Pem is not null
-                && issued.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
-            string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} presents no certificate: {s.Problem}")
-                .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
-                    .Select(r => $"etcd does not answer: {r.Error}"))
-                .Concat(rows.Where(r => !r.Healthy && healthyBefore.Contains(r.Member!.Name))
-                    .Select(r => $"{r.Member} was healthy before the renewal and is now unhealthy: {r.Error}"))
-                .FirstOrDefault();
-            if (other is null && why is null)
-            {
-                return serials;
-            }
-
-            if (other is not null && poll.Elapsed >= ServedTimeout)
-            {
-                throw new EtcdCertificateException(
-                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber)
-                { Subject = member };
-            }
-
-            if (!await poll.NextAsync(cancellationToken))
-            {
-                throw new EtcdTimeoutException(
-                    EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why)
-                { Subject = member };
-            }
-        }
-    }
-
-    private async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTimeout);
-        return await Served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
     }
 
     private EtcdCertificateRenewal Row(

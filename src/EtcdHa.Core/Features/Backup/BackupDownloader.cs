@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Backup;
+
+internal sealed partial class ClusterBackup
+{
+    /// <summary>
+    /// Downloads the newest scheduled backups from the hosts and stores them like backups taken from the workstation. Works even if etcd is
+    /// down. Backups that were downloaded earlier are left unchanged. A failed download is reported and does not stop the others.
+    /// </summary>
+    /// <param name="folder">The absolute path of the destination folder.</param>
+    /// <param name="count">The number of intact backups to download.</param>
+    /// <param name="onDownloaded">Receives each backup, newest first.</param>
+    /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
+    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
+    {
+        var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
+        await context.ForEachHostAsync(sources, async (member, token) =>
+        {
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
+        }, cancellationToken);
+
+        // The latest backup does not always have the newest data: a clock may have been wrong, the member may have had no leader, or the
+        // cluster may have lost its data. Several hosts may share one backup folder.
+        ClusterIdentity own = ClusterIdentity.Of(context.Topology);
+        string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
+        string ClusterOf(ScheduledBackup backup)
+            => (own.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours ? own : ClusterIdentity.Of(backup)).Name;
+        (EtcdMember Member, ScheduledBackup Backup)[] newest =
+        [
+            .. found.SelectMany(f => f.Host.Backups, (f, backup) => (f.Member, Backup: backup)).DistinctBy(f => f.Backup.Path)
+                .GroupBy(f => ClusterOf(f.Backup))
+                .OrderByDescending(g => g.Key == own.Name)
+                .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
+                .SelectMany(g => ClusterHistory.BestFirst(g, f => KnownRevision.Of(f.Backup, f.Member), f => f.Backup.Time)),
+        ];
+        if (newest.Length == 0)
+        {
+            throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
+        }
+
+        // Download the latest backup too. After a data loss, only that backup has the current data, and it stops the retention here.
+        DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
+        ScheduledBackup? last = newest.Select(f => f.Backup)
+            .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
+            .Where(b => b.Time < soon).MaxBy(b => b.Time);
+        List<EtcdBackup> downloaded = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
+        HostFiles? files = null;
+        BackedUpCluster? cluster = null;
+        int verified = 0;
+        void Report(EtcdBackup backup)
+        {
+            if (backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified)
+            {
+                verified++;
+            }
+
+            onDownloaded(backup);
+        }
+
+        foreach ((EtcdMember member, ScheduledBackup backup) in newest)
+        {
+            if (verified >= count && backup != last)
+            {
+                continue;
+            }
+
+            // Skip a backup that was already downloaded. The copy's revision can be higher, because the host's backup has its revision from
+            // its file name, which is chosen before the snapshot is taken.
+            if (downloaded.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsTruncated(b))
+                .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
+            {
+                downloaded.Remove(known);
+                context.Events.Verbose($"{backup.Path} on {member} was already downloaded: {known.Path}");
+                Report(known);
+                continue;
+            }
+
+            files ??= await ObserveHostsAsync(cancellationToken);
+            cluster ??= await ObserveClusterAsync(await ObserveAsync(cancellationToken), files, folder, cancellationToken);
+            if (cluster.History.Cluster.Owns(ClusterIdentity.Of(backup)) != Ownership.Ours
+                && backup.ClusterId != (current ?? backup.ClusterId))
+            {
+                context.Events.Warning(
+                    $"The backup {backup.Path} on member {member} contains the data of another cluster (ID {backup.ClusterId}). However, "
+                        + $"the topology and manifests saved with the backup describe the current cluster (ID {current}).");
+            }
+
+            EtcdBackup copy;
+            try
+            {
+                copy = await WriteAsync(
+                    folder, files, part => FetchAsync(cluster, member, backup, part, cancellationToken), cancellationToken);
+            }
+            catch (EtcdHaException e) when (e is not EtcdStagingException)
+            {
+                context.Events.HostFailed(member, e);
+                continue;
+            }
+
+            Report(copy);
+        }
+
+        static bool IsTruncated(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
+    }
+
+    // An unusable client certificate is only a warning, because a download needs no access to etcd.
+    private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await context.ObserveAsync([], cancellationToken);
+        }
+        catch (EtcdCertificateException e)
+        {
+            context.Events.Warning(e.Message);
+            return new ClusterView
+            {
+                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsMemberListKnown = false },
+                Hosts = new Dictionary<string, HostEtcd>(),
+            };
+        }
+    }
+
+    private async Task<EtcdBackup> FetchAsync(
+        BackedUpCluster cluster, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
+    {
+        string path = Path.Combine(folder, SnapshotName);
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
+        void Report(long received)
+            => context.Events.Progress(member, $"{EtcdHealthText.Size(received)} of {EtcdHealthText.Size(source.Length)}");
+        string? sha256 = null;
+        await SnapshotFile.WriteAsync(
+            path, async file => sha256 = await source.DownloadAsync(file, Report, cancellationToken), _ => Task.CompletedTask);
+        context.Events.Progress(member, "Checking the snapshot");
+
+        // Members that have lost data, or that were restored since, would call a good backup different.
+        bool isComparable = cluster.Loss is null && backup.ClusterId == cluster.Id;
+        EtcdSnapshot snapshot = await CheckAsync(
+            isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
+        if (snapshot.Sha256 != sha256)
+        {
+            throw new EtcdClusterException(
+                EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
+        }
+
+        string? uid = backup.Uid ?? snapshot.ClusterUid ?? (backup.ClusterId == cluster.Id ? cluster.Uid : null);
+        return Backup(member, backup.Time, backup.ClusterId, uid, snapshot) with
+        {
+            HasLeader = backup.HasLeader,
+            IsAfterDataLoss = backup.IsAfterDataLoss,
+        };
+    }
+}

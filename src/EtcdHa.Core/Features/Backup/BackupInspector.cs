@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Backup;
+
+internal sealed partial class ClusterBackup
+{
+    private async Task<BackedUpCluster> ObserveClusterAsync(
+        ClusterView view, HostFiles found, string folder, CancellationToken cancellationToken)
+    {
+        string? ca = found.Ca ?? context.Staging.Files.ReadText(context.Staging.CaCertificatePath);
+        BackedUpCluster cluster = await BackedUpCluster.ObserveAsync(
+            context, view, [.. found.Answers], ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256,
+            Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [], cancellationToken);
+        if (cluster.Loss is { } loss)
+        {
+            context.Events.Warning(
+                $"The cluster has lost data: {loss.Evidence}. Keep the earlier backups, and run Get-EtcdCluster with -BackupPath.");
+        }
+
+        return cluster;
+    }
+
+    /// <param name="view">The members to compare the snapshot with; null for none.</param>
+    private async Task<EtcdSnapshot> CheckAsync(
+        ClusterView? view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
+    {
+        EtcdSnapshot snapshot = view is null ? read
+            : await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
+        if (snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch)
+        {
+            context.Events.Warning(
+                $"The data of {member} differs from that of other members, so its backup is not marked as verified.");
+        }
+
+        if (snapshot.Findings is [{ } damage, ..])
+        {
+            context.Events.Warning($"The data of {member} is damaged: {damage}.");
+        }
+
+        return snapshot;
+    }
+
+    private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, string? uid, EtcdSnapshot snapshot) => new()
+    {
+        Path = SnapshotName,
+        Cluster = context.Topology.ToString(),
+        ClusterId = clusterId,
+        ClusterUid = uid,
+        Time = time,
+        Source = source.Name,
+        Snapshot = snapshot with { Path = SnapshotName },
+        Topology = context.Topology with { ClusterId = context.Topology.ClusterId ?? clusterId, ClusterUid = uid },
+    };
+
+    // An unreachable host is only a warning, so that the backup is still taken.
+    private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
+    {
+        var found = new HostFiles();
+        RunEvents warningEvents = context.Events with
+        {
+            HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
+        };
+        await context.With(warningEvents).ForEachHostAsync(context.Topology.Members, async (member, token) =>
+        {
+            string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
+            HostSession session = await context.Hosts.OpenAsync(member, token);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
+            HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query], token);
+            found.Answers.Add((member, answer));
+            if (answer.Of(texts).TryGetValue(caPath, out string? ca))
+            {
+                found.Ca = ca;
+            }
+
+            if (answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
+            {
+                found.Manifests[member.Name] = manifest;
+                if (ManifestDifference.ImageOf(manifest) is { } image)
+                {
+                    string? digest = (await ImagePuller.DigestAsync(session, image, answer.Of(KubeletFacts.Query), token))?.Digest;
+                    found.Images[member.Name] = new EtcdBackupImage(member.Name, image, digest);
+                }
+            }
+        }, cancellationToken);
+        return found;
+    }
+
+    private sealed class HostFiles
+    {
+        public string? Ca { get; set; }
+
+        public ConcurrentBag<(EtcdMember, HostAnswer)> Answers { get; } = [];
+        public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
+        public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
+    }
+}

@@ -1,0 +1,192 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Certificates;
+
+internal sealed partial class CertificateRenewal
+{
+    // For one request, including an SSH login.
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly string[] Serving = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
+
+    private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
+
+    /// <summary>Inspects the members, and throws if the renewal cannot succeed.</summary>
+    /// <param name="names">kubeadm's file names without the extension, such as <c>etcd/server</c>.</param>
+    /// <param name="within">If set, a certificate is selected for renewal only if it is invalid or expires within this time.</param>
+    /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
+    /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
+    /// <exception cref="EtcdCertificateException">The CA has expired, is not a valid CA, or has no key.</exception>
+    public async Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
+        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
+        bool mustSign = true)
+    {
+        StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
+        if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
+        {
+            throw new EtcdCertificateException(
+                EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
+        }
+
+        var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
+        await context.OnHostsAsync(members, async (member, _, token) =>
+        {
+            context.Events.Progress(member, "Inspecting");
+            found[member.Name] = await ObserveAsync(member, ca, names, within, token);
+        }, cancellationToken);
+        return [.. members.Select(m => found[m.Name])];
+    }
+
+    private async Task<MemberRenewal> ObserveAsync(
+        EtcdMember member, StagedCa.Pair ca, IReadOnlyCollection<string> names, TimeSpan? within,
+        CancellationToken cancellationToken)
+    {
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        EtcdCertificateStatus place = HostCertificates.TemplateFor(session, context.Topology, member);
+        var review = new CertificateReview(context.Clock.GetUtcNow(), within ?? TimeSpan.Zero);
+        Task<IReadOnlyList<PresentedCertificate>> shown = ReadPresentedAsync(member, cancellationToken);
+        ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
+        RequireExpectedPaths(session, member, seen);
+        RequireTrust(session, member, ca, seen);
+        EtcdCertificateStatus[] files =
+        [
+            .. MemberCertificates.Join(place, seen, await shown, review)
+                .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.CaName),
+        ];
+        string[] desired =
+        [
+            .. KubeadmCertificates.LeafNames.Except(_folder.UnusedCertificates(member))
+                .Where(name => names.Contains(name) && (within is null || NeedsRenewal(files, name))),
+        ];
+        if (member.HasOneCertificate(context.Topology) && desired.Intersect(Serving).Any())
+        {
+            desired = [.. Serving.Union(desired)];
+        }
+
+        RenewalSource source = RenewalSource.Ca;
+        if (_folder.HasExternalCa(member))
+        {
+            source = IsImported(member, files) ? RenewalSource.Imported : RenewalSource.Requests;
+        }
+
+        if (source == RenewalSource.Imported)
+        {
+            desired = [.. KubeadmCertificates.LeafNames.Where(name => IsNew(member, files, name))];
+        }
+
+        if (desired.Contains(KubeadmCertificates.PeerName))
+        {
+            RequireSourceAddressesInSans(member, seen.Sources);
+        }
+
+        WarnAboutDroppedSans(member, files, desired);
+        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning)
+        {
+            Source = source,
+
+            // A certificate of another CA, or of another member, is not a model for the new one.
+            Current = files.Where(f => f.CaSha256 is not null && IsOfMember(member, f))
+                .ToDictionary(f => f.Name, f => CertificateDocument.TryRead(seen.Pems[f.Path], out _)!),
+        };
+    }
+
+    private bool IsOfMember(EtcdMember member, EtcdCertificateStatus file) => !Serving.Contains(file.Name)
+        || file.SubjectAlternativeName.Intersect([member.Address, member.DnsName, member.ClientHost(context.Topology)]).Any();
+
+    private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
+        .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
+
+    // Certificates from an external CA are ready if all are staged and valid, and at least one is newer than the host's.
+    private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
+        => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
+            && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
+
+    // The host can have the later certificate if someone renewed it from another workstation.
+    private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
+    {
+        CertificateDocument? staged = Staged(member, name);
+        EtcdCertificateStatus onHost = files.First(f => f.Name == name);
+        return staged?.Sha256 != onHost.Sha256 && !(onHost.NotBefore > staged?.NotBefore);
+    }
+
+    // Throws if etcd reads its certificates from other paths than the topology says. A renewal would then have no effect.
+    private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
+    {
+        string[] others =
+        [
+            .. seen.Files.Where(f => f.KeyPath is not null)
+                .SelectMany(f => new[] { (File: f.Name + ".crt", f.Path), (File: f.Name + ".key", Path: f.KeyPath!) })
+                .Where(f => f.Path != member.PathOf(context.Topology, f.File)).Select(f => f.Path),
+        ];
+        if (others.Length > 0)
+        {
+            throw new EtcdHostException(
+                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
+                context.Topology.CertificatesDirectory)
+            { Subject = member };
+        }
+    }
+
+    // Throws unless every CA file that etcd uses contains the CA that signs the new certificates. etcd can have separate CA files for peers
+    // and for clients.
+    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair ca, ObservedCertificates seen)
+    {
+        string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
+        EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
+        if (CertificateDocument.ReadAll(seen.CaPem).Count(trusted => trusted?.Sha256 == signer) < files.Length)
+        {
+            string paths = string.Join(", ", files.Select(f => f.Path));
+            throw new EtcdHostException(EtcdError.RenewalCaMismatch, session.HostName, paths, _folder.CaCertificatePath)
+            {
+                Subject = member,
+            };
+        }
+    }
+
+    // etcd rejects a peer connection whose source address is not among the SANs of the peer certificate (listener_tls.go).
+    private void RequireSourceAddressesInSans(EtcdMember member, IReadOnlyList<string> sources)
+    {
+        CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
+        string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
+        if (missing.Length > 0)
+        {
+            throw new EtcdCertificateException(EtcdError.PeerSourceAddressNotInSan, member, missing) { Subject = member };
+        }
+    }
+
+    private void WarnAboutDroppedSans(EtcdMember member, EtcdCertificateStatus[] files, string[] names)
+    {
+        IEnumerable<EtcdCertificateStatus> serving = files.Where(f => names.Intersect(Serving).Contains(f.Name));
+        string lost = string.Join(", ", serving.SelectMany(f => f.SubjectAlternativeName.Except(
+            KubeadmCertificates.LeafOf(context.Topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
+        if (lost.Length > 0)
+        {
+            context.Log.Warning(
+                $"{member}: the new certificates will not contain the SANs {lost}, because the topology does not list them. "
+                + "Use -AddSan to keep them.");
+        }
+    }
+
+    private CertificateDocument? Staged(EtcdMember member, string name)
+        => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
+
+    private async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTimeout);
+        return await Served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
+    }
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Certificates;
+
+internal sealed partial class CertificateRenewal
+{
+    // Within this time, the member must present its new certificate, and the other members must accept its new peer certificate.
+    private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
+
+    private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
+
+    // Open peer connections survive a certificate change, so a rejected certificate would go unnoticed until etcd restarts. The test
+    // connections start on the member's host, because etcd also checks a peer's source address.
+    private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        const string Name = KubeadmCertificates.PeerName;
+        using EtcdClientCredentials peer = ClientCertificateFiles.Read(
+            _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
+        await using ISshTransport host = await context.Hosts.ConnectAsync(member, cancellationToken);
+        Poll poll = context.StartPoll(ServedTimeout);
+        EtcdMember[] refusing = [.. context.Topology.Members.Where(m => m.Name != member.Name)];
+        do
+        {
+            bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
+            refusing = [.. refusing.Where((_, i) => refused[i])];
+            if (refusing.Length == 0)
+            {
+                return;
+            }
+        }
+        while (await poll.NextAsync(cancellationToken));
+        string names = string.Join(", ", refusing.Select(m => m.Name));
+        throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
+    }
+
+    // False if the other member is unreachable.
+    private async Task<bool> IsRefusedAsync(
+        ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(AnswerTimeout);
+        try
+        {
+            var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(context.Topology)), host.ConnectAsync);
+            return !await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
+        }
+        catch (EtcdConnectionException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
+        EtcdMember member, Dictionary<string, CertificateDocument> issued, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
+        CancellationToken cancellationToken)
+    {
+        HashSet<string> healthyBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
+
+        // A member whose server certificate has expired cannot answer. Expect an answer only if that certificate was renewed, or if the
+        // member answered before.
+        bool canAnswer = issued.ContainsKey(KubeadmCertificates.ServerName)
+            || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
+        Poll poll = context.StartPoll(context.Settings.HealthTimeout);
+        while (true)
+        {
+            IReadOnlyList<PresentedCertificate> shown = await ReadPresentedAsync(member, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
+            var serials = shown.Where(s => s.Pem is not null)
+                .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
+            PresentedCertificate? other = shown.FirstOrDefault(s => s.Pem is not null
+                && issued.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
+            string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} presents no certificate: {s.Problem}")
+                .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
+                    .Select(r => $"etcd does not answer: {r.Error}"))
+                .Concat(rows.Where(r => !r.Healthy && healthyBefore.Contains(r.Member!.Name))
+                    .Select(r => $"{r.Member} was healthy before the renewal and is now unhealthy: {r.Error}"))
+                .FirstOrDefault();
+            if (other is null && why is null)
+            {
+                return serials;
+            }
+
+            if (other is not null && poll.Elapsed >= ServedTimeout)
+            {
+                throw new EtcdCertificateException(
+                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber)
+                { Subject = member };
+            }
+
+            if (!await poll.NextAsync(cancellationToken))
+            {
+                throw new EtcdTimeoutException(
+                    EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why)
+                { Subject = member };
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Features.Uninstall;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Restore;
+
+internal sealed partial class ClusterRestore
+{
+    private OpenSnapshot? _snapshot;
+    private RestoreSource? _source;
+    private OldHosts? _oldHosts;
+
+    private long? _newestKnown;
+
+    /// <summary>Opens the snapshot or the surviving member, and inspects the hosts.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
+    /// <c>RestoreWithoutQuorum</c>.</exception>
+    public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
+    {
+        RestoreCa ca = RequireValidRequest();
+        EtcdTopology topology = TopologyStore.WithSettings(
+            TopologyStore.WithCaKeyHost(context.Topology, TopologyStore.FindStaged(context.StagingPath)), context.StagingPath);
+
+        // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
+        Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
+        Task<IReadOnlyDictionary<string, InspectedHost>> hosts = ObserveHostsAsync(cancellationToken);
+        await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        RestoreSource source = await opening;
+        EtcdTopology desired = request.KeepsOnlySurvivor
+            ? RestoreTopology.Only(topology, topology.Members.First(m => m.Name == request.Survivor)) : topology;
+        string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
+        var origin = new RestoreOrigin(context, request, source);
+        var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)
+        {
+            Dropped = [.. topology.Members.Except(desired.Members)],
+        };
+
+        // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
+        if (!state.Hosts.Values.Any(host => host.Restore?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
+        {
+            origin.RequireAllowed();
+        }
+
+        if (!QuorumRule.IsMajority(state.Members.Length, desired.Members.Count))
+        {
+            string names = string.Join(", ", state.Missing.AsEnumerable());
+            throw new EtcdClusterException(EtcdError.RestoreWithoutQuorum, names) { Subject = topology };
+        }
+
+        if (Resumed(state, origin.Uid) is { } resumed && !await HasPassedRevisionAsync(resumed, cancellationToken))
+        {
+            state = resumed;
+        }
+
+        state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
+        _newestKnown ??= Math.Max(origin.HighestRevision, await NewestKnownAsync(state, state.Pending, cancellationToken));
+        OldHosts oldHosts = OldHosts.None;
+        if (state.Pending.Length > 0)
+        {
+            // A host that is gone costs a timeout, so the old hosts are inspected only once.
+            _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken);
+            oldHosts = _oldHosts;
+        }
+
+        return state with
+        {
+            NewestKnownRevision = _newestKnown.Value,
+            OldHosts = oldHosts,
+            IsLive = request.RollsBack && state.Pending.Length > 0
+                && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
+            WithoutCertificates = ca.IsStaged
+                ? await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
+                : state.Members,
+        };
+    }
+
+    public void Dispose() => _snapshot?.Dispose();
+
+    // Identifies a restore, so that a later run can resume it. The ID includes the image, because only some etcd versions can raise the
+    // revision, so images can build different data from the same snapshot.
+    private static string IdOf(RestoreSource source, EtcdTopology desired)
+        => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
+
+    // The cluster ID marks the cluster as existing. Without it, a member that later loses its data could bootstrap a separate cluster.
+    private static EtcdTopology Bootstrapped(EtcdTopology topology, string token, string? uid)
+    {
+        EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(restored));
+        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null) };
+    }
+
+    // Returns the state from which to resume an interrupted restore of the same source; null if none can be resumed.
+    private static RestoreState? Resumed(RestoreState state, string? uid)
+    {
+        RestoreRecord[] marks =
+        [
+            .. state.Hosts.Values.Select(host => host.Restore).OfType<RestoreRecord>()
+                .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token, uid))),
+        ];
+        if (marks.Length == 0)
+        {
+            return null;
+        }
+
+        // If some restored members have run while others are not restored yet, the restore must start again. The others would get the same
+        // cluster ID, but older data.
+        RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token, uid) };
+        bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
+        return hasRun && resumed.Pending.Length > 0 ? null : resumed;
+    }
+
+    private RestoreCa RequireValidRequest()
+    {
+        EtcdTopology named = request.IsCopy ? request.Original! : context.Topology;
+        if (request.ClusterName != named.ToString())
+        {
+            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, named) { Subject = named };
+        }
+
+        RestoreCa ca = RestoreCa.Of(context, request);
+        if (request.SnapshotPath is null && context.Topology.Members.All(m => m.Name != request.Survivor))
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNotFound, request.Survivor, string.Join(", ", context.Topology.Members));
+        }
+
+        TopologyStore.RefuseForeign(context.Topology, context.StagingPath);
+        return ca;
+    }
+
+    private RestoreSource OpenSource(CancellationToken cancellationToken)
+    {
+        if (request.SnapshotPath is not { } path)
+        {
+            return new(request.Survivor!) { Survivor = context.Topology.Members.First(m => m.Name == request.Survivor) };
+        }
+
+        _snapshot ??= OpenSnapshot.Of(path, cancellationToken);
+        return RestoreSource.Of(_snapshot, request, cancellationToken);
+    }
+
+    private async Task<RestoreState> WithSizesAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        if (state.Source.Survivor is not { } survivor || !state.Pending.Contains(survivor))
+        {
+            return state with { DatabaseSize = state.Source.Content?.DatabaseSize ?? 0 };
+        }
+
+        string path = HostDatabase.PathOf(state.Desired);
+        return state with
+        {
+            DatabaseSize = await HostDatabase.SizeAsync(context.Hosts, survivor, path, cancellationToken) ?? 0,
+            SurvivorVoters =
+                (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Count(m => !m.IsLearner) ?? 0,
+        };
+    }
+
+    private async Task<IReadOnlyDictionary<string, InspectedHost>> ObserveHostsAsync(CancellationToken cancellationToken)
+    {
+        const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore;
+        EtcdTopology topology = context.Topology;
+        var found = new ConcurrentDictionary<string, InspectedHost>(StringComparer.Ordinal);
+        var unreachable = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error.Message };
+        await context.With(events).ForEachHostAsync(
+            topology.Members,
+            async (member, token) =>
+            {
+                context.Events.Progress(member, "Inspecting");
+                HostSession session = await context.Hosts.OpenAsync(member, token);
+                found[member.Name] = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
+            },
+            cancellationToken);
+        string[] unnamed = [.. unreachable.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
+        if (unnamed.Length > 0)
+        {
+            string why = string.Join("; ", unnamed.Select(name => unreachable[name].TrimEnd('.')));
+            throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
+        }
+
+        return found;
+    }
+
+    // Another restore may have come after the interrupted one. Resuming would then reuse revisions that clients have seen.
+    private async Task<bool> HasPassedRevisionAsync(RestoreState resumed, CancellationToken cancellationToken)
+    {
+        EtcdMember[] old = [.. resumed.Members.Where(m => !resumed.IsRestored(m))];
+        long? first = resumed.Members.Min(m => resumed.MarkOf(m)?.Revisions.First);
+        return await NewestKnownAsync(resumed, old, cancellationToken) >= first;
+    }
+
+    private async Task<long> NewestKnownAsync(RestoreState state, EtcdMember[] members, CancellationToken cancellationToken)
+    {
+        DataPosition?[] found = await Task.WhenAll(members.Where(m => state.Hosts[m.Name].Data.HasMember)
+            .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));
+        return found.Append(state.Source.Content is { } content ? DataPosition.Of(content) : null).Max(p => p?.Revision) ?? 0;
+    }
+
+    // A manifest that was moved aside counts if an interrupted restore moved it, or if it has this cluster's token, as after an uninstall.
+    private async Task<RestoreState> WithManifestsAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        KeptManifest?[] found = await Task.WhenAll(state.Members.Select(member => KeptManifests.ForIdentityAsync(
+            context.With(state.Desired), member, member,
+            pod => pod.Settings.GetValueOrDefault("name") == member.Name && (state.Hosts[member.Name].Restore is not null
+                || pod.Settings.GetValueOrDefault(MemberArguments.InitialClusterToken) == context.Topology.InitialClusterToken),
+            cancellationToken)));
+        Dictionary<string, KeptManifest> kept =
+            state.Members.Zip(found).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.Name, pair => pair.Second!);
+        state = state with { Manifests = kept };
+        foreach (EtcdMember member in state.Members.Where(m => state.DatabaseSize >= state.KeptQuota(m)))
+        {
+            kept[member.Name] = kept[member.Name] with { RaisesQuota = true };
+        }
+
+        return state;
+    }
+}

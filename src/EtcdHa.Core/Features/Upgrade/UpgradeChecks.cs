@@ -1,0 +1,273 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+
+namespace EtcdHa.Core.Features.Upgrade;
+
+internal sealed partial class ClusterUpgrade
+{
+    private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
+
+    public async Task<IReadOnlyList<UpgradeCheck>> CheckAsync(
+        ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
+    {
+        string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
+        IReadOnlyList<CheckResult>?[] disks = await Task.WhenAll(
+            Now.Members.Select(m => hosts.TryQueryAsync(m, DiskSpace(m), HostTime, cancellationToken)));
+        return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
+    }
+
+    /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
+    public IEnumerable<UpgradeCheck> Evaluate()
+    {
+        yield return CheckHealth();
+        if (_oldest is null || VersionOf(desired) is not { } version)
+        {
+            yield return Row(
+                UpgradeCheckKind.UpgradePath,
+                _oldest is null ? "no member reports its etcd version" : $"{desired.ImageTag} is not a version",
+                EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
+            yield break;
+        }
+
+        yield return Row(
+            UpgradeCheckKind.Version, Versions(view),
+            Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+        yield return RollbackRemedy(version) is { } remedy
+            ? Row(
+                UpgradeCheckKind.UpgradePath,
+                $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data",
+                EtcdCheckSeverity.Error, remedy)
+            : Row(
+                UpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+        yield return CheckArguments();
+        if (Now.ImageDigest is not null && desired.ImageDigest is null)
+        {
+            yield return Row(
+                UpgradeCheckKind.Image, $"the current image is pinned by a digest, but {EtcdImage.For(desired)} is not",
+                EtcdCheckSeverity.Warning, "After the upgrade, add the new digest to the topology's image, and run Install-EtcdCluster.");
+        }
+
+        string[] advisories = [.. EtcdAdvisories.Of(version)];
+        yield return advisories.Length == 0 ? Row(UpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
+            : Row(UpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
+        if (version > _oldest)
+        {
+            yield return Row(
+                UpgradeCheckKind.Rollback,
+                version.Minor == _oldest.Minor
+                    ? $"you can roll back at any time with Update-EtcdCluster -EtcdVersion {_oldest}, "
+                        + $"because every etcd {version.ToString(2)} can read the data"
+                    : "Update-EtcdCluster -Undo can roll back the upgrade while at least one member still runs the old etcd version "
+                        + "(see -HoldLast); once all members are upgraded, a rollback needs "
+                        + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "a snapshot restore"),
+                EtcdCheckSeverity.Information);
+        }
+    }
+
+    private UpgradeCheck CheckHealth()
+    {
+        // An interrupted upgrade can leave an unhealthy member whose manifest has neither the oldest running version nor the next one. That
+        // is only a warning, because this upgrade replaces the manifest. Any other unhealthy member is an error.
+        string[] left =
+        [
+            .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
+                .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
+                .Select(m => $"{m.DisplayName}: {m.Reason}"),
+        ];
+        string[] problems =
+        [
+            .. view.Quorum.Problems.Except(left),
+            .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
+        ];
+        if (problems.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
+                "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
+        }
+
+        if (left.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
+                $"The unhealthy member is updated to etcd {Next} first. After that member is healthy, the other members are updated.");
+        }
+
+        return Row(UpgradeCheckKind.Health, "all members are healthy, and no alarm is active");
+    }
+
+    // Returns advice if the version is too old to start with the cluster's data; otherwise null.
+    private string? RollbackRemedy(Version version)
+    {
+        if (!DowngradesData)
+        {
+            return null;
+        }
+
+        const string Snapshot = "The data from before the upgrade can only be restored from a snapshot.";
+        IReadOnlyList<Version> path = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
+        Version[] reachable = [.. path.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
+        if (reachable.Length < path.Count)
+        {
+            string alternative = reachable.Length == 0
+                ? ""
+                : $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", reachable.AsEnumerable())}. ";
+            return "Only etcd 3.6 and newer can convert their data for the previous minor version. " + alternative + Snapshot;
+        }
+
+        if (path.Count > 1)
+        {
+            return $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}.";
+        }
+
+        return MayDowngrade ? null : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
+    }
+
+    private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
+    {
+        int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
+        List<UpgradeCheck> rows = [];
+        if (view.Endpoint is not { } endpoint)
+        {
+            return rows;
+        }
+
+        if (minors.Any(m => m < 5) && minors.Any(m => m >= 5))
+        {
+            rows.Add(await QueryAsync(UpgradeCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
+                ? Row(
+                    UpgradeCheckKind.Authentication,
+                    "authentication is enabled, but a cluster that mixes etcd 3.4 and 3.5 does not support authentication",
+                    EtcdCheckSeverity.Error,
+                    "Run 'etcdctl auth disable' first. When all members run the new version, run 'etcdctl auth enable'.")
+                : Row(UpgradeCheckKind.Authentication, "authentication is disabled")));
+        }
+
+        if (DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
+        {
+            string target = VersionOf(desired)!.ToString(2);
+            rows.Add(await QueryAsync(UpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
+                UpgradeCheckKind.Rollback,
+                $"Update-EtcdCluster -Undo can roll back this downgrade while at least one member does not run etcd {target} yet "
+                + "(see -HoldLast); once all members are downgraded, only a new upgrade can restore the newer version",
+                EtcdCheckSeverity.Information)));
+        }
+
+        return rows;
+
+        async Task<UpgradeCheck> QueryAsync(UpgradeCheckKind kind, EtcdCall<bool> call, Func<bool, UpgradeCheck> row)
+        {
+            try
+            {
+                return row(await health.CallAsync(Now, endpoint, call, cancellationToken));
+            }
+            catch (EtcdClusterException e)
+            {
+                return Row(kind, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+            }
+        }
+    }
+
+    private UpgradeCheck CheckArguments()
+    {
+        string[] renamed =
+        [
+            .. Steps.Select(s => (Old: Arguments(s.Before), New: Arguments(s.Hop))).Where(s => s.Old.Except(s.New).Any())
+                .Select(s => $"--{string.Join(", --", s.Old.Except(s.New))} becomes --{string.Join(", --", s.New.Except(s.Old))}"),
+        ];
+        try
+        {
+            foreach (EtcdTopology hop in Hops)
+            {
+                TopologyRules.Validate(hop);
+            }
+        }
+        catch (EtcdTopologyException e)
+        {
+            return Row(UpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+        }
+
+        return renamed.Length == 0 ? Row(UpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
+            : Row(UpgradeCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
+    }
+
+    private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
+        => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
+
+    // Returns only an empty string if the host is unreachable.
+    private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
+    {
+        if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)
+        {
+            return [""];
+        }
+
+        ImageTool? tool = ImagePuller.ToolOf(facts);
+        var lacking = new List<string>();
+        foreach (string image in Hops.Select(EtcdImage.For).Distinct())
+        {
+            if (tool is null || await hosts.TryQueryAsync(member, tool.Query(image), HostTime, cancellationToken) is null or "")
+            {
+                lacking.Add(image);
+            }
+        }
+
+        return [.. lacking];
+    }
+
+    private UpgradeCheck CheckImages(string[][] lacking)
+    {
+        (EtcdMember Member, string[] Images)[] hosts = [.. Now.Members.Zip(lacking).Where(h => h.Second.Length > 0)];
+        string[] unreachable = [.. hosts.Where(h => h.Images is [""]).Select(h => h.Member.Name)];
+        if (unreachable.Length > 0)
+        {
+            return Row(
+                UpgradeCheckKind.Image, $"{string.Join(", ", unreachable)} cannot be reached by SSH", EtcdCheckSeverity.Error,
+                "Run Test-EtcdHost to find the cause.");
+        }
+
+        if (hosts.Length == 0)
+        {
+            return Row(UpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()));
+        }
+
+        IEnumerable<string> absent = hosts.SelectMany(h => h.Images, (h, image) => (h.Member, image)).GroupBy(h => h.image)
+            .Select(g => $"{g.Key} ({string.Join(", ", g.Select(h => h.Member))})");
+        return Row(UpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
+    }
+
+    private HostQuery<IReadOnlyList<CheckResult>> DiskSpace(EtcdMember member)
+    {
+        var check = new DiskSpaceCheck();
+        var noFiles = new ExpectedFiles(stagingPath, IncludesCaKey: false, null, null, new Dictionary<string, StagedKey>());
+        var subject = new PreflightSubject(Now, member, member.Name, noFiles, new PreflightOptions(), default);
+        return new("", answer => [.. check.Evaluate(subject, answer)]) { Needs = [check.Query(subject)] };
+    }
+
+    private UpgradeCheck CheckDisks(IReadOnlyList<CheckResult>?[] disks)
+    {
+        (EtcdMember Member, CheckResult Result)[] found =
+        [
+            .. Now.Members.Zip(disks.Select(d => d ?? [CheckResult.Unknown(EtcdHostCheckKind.DiskSpace, "how much disk space is free")]))
+                .SelectMany(d => d.Second, (d, result) => (d.First, result))
+                .Where(d => d.result.Severity > EtcdCheckSeverity.Information),
+        ];
+        return found.Length == 0 ? Row(UpgradeCheckKind.DiskSpace, "all hosts have enough free space")
+            : Row(
+                UpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
+                found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy);
+    }
+
+    private static UpgradeCheck Row(
+        UpgradeCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "")
+        => new(check, severity, finding, remedy);
+}
