@@ -1,25 +1,20 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-internal sealed partial class ClusterBackup
+/// <summary>Copies scheduled backups from the hosts to the workstation. Changes nothing on the hosts.</summary>
+/// <param name="sources">The members whose hosts are searched for backups.</param>
+internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
+    private readonly BackupInspector _inspector = new(context);
+
     /// <summary>
     /// Downloads the newest scheduled backups from the hosts and stores them like backups taken from the workstation. Works even if etcd is
     /// down. Backups that were downloaded earlier are left unchanged. A failed download is reported and does not stop the others.
@@ -63,7 +58,7 @@ internal sealed partial class ClusterBackup
             .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
         List<EtcdBackup> downloaded = Directory.Exists(folder) ? [.. BackupFiles.FindIn(folder)] : [];
-        HostFiles? files = null;
+        BackupHostFiles? files = null;
         BackedUpCluster? cluster = null;
         int verified = 0;
         void Report(EtcdBackup backup)
@@ -94,8 +89,8 @@ internal sealed partial class ClusterBackup
                 continue;
             }
 
-            files ??= await ObserveHostsAsync(cancellationToken);
-            cluster ??= await ObserveClusterAsync(await ObserveAsync(cancellationToken), files, folder, cancellationToken);
+            files ??= await _inspector.ObserveHostsAsync(cancellationToken);
+            cluster ??= await _inspector.ObserveClusterAsync(await ObserveAsync(cancellationToken), files, folder, cancellationToken);
             if (cluster.History.Cluster.Owns(ClusterIdentity.Of(backup)) != Ownership.Ours
                 && backup.ClusterId != (current ?? backup.ClusterId))
             {
@@ -107,8 +102,9 @@ internal sealed partial class ClusterBackup
             EtcdBackup copy;
             try
             {
-                copy = await WriteAsync(
-                    folder, files, part => FetchAsync(cluster, member, backup, part, cancellationToken), cancellationToken);
+                copy = await BackupWriter.WriteAsync(
+                    folder, EtcdCompression.None, files, part => FetchAsync(cluster, member, backup, part, cancellationToken),
+                    cancellationToken);
             }
             catch (EtcdHaException e) when (e is not EtcdStagingException)
             {
@@ -143,7 +139,7 @@ internal sealed partial class ClusterBackup
     private async Task<EtcdBackup> FetchAsync(
         BackedUpCluster cluster, EtcdMember member, ScheduledBackup backup, string folder, CancellationToken cancellationToken)
     {
-        string path = Path.Combine(folder, SnapshotName);
+        string path = Path.Combine(folder, BackupWriter.SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
         void Report(long received)
@@ -155,7 +151,7 @@ internal sealed partial class ClusterBackup
 
         // Members that have lost data, or that were restored since, would call a good backup different.
         bool isComparable = cluster.Loss is null && backup.ClusterId == cluster.Id;
-        EtcdSnapshot snapshot = await CheckAsync(
+        EtcdSnapshot snapshot = await _inspector.CheckAsync(
             isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         if (snapshot.Sha256 != sha256)
         {
@@ -164,7 +160,7 @@ internal sealed partial class ClusterBackup
         }
 
         string? uid = backup.Uid ?? snapshot.ClusterUid ?? (backup.ClusterId == cluster.Id ? cluster.Uid : null);
-        return Backup(member, backup.Time, backup.ClusterId, uid, snapshot) with
+        return _inspector.Describe(member, backup.Time, backup.ClusterId, uid, snapshot) with
         {
             HasLeader = backup.HasLeader,
             IsAfterDataLoss = backup.IsAfterDataLoss,

@@ -1,27 +1,31 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-internal sealed partial class ClusterBackup
+/// <summary>What a backup reads from the members' hosts.</summary>
+internal sealed class BackupHostFiles
 {
-    private async Task<BackedUpCluster> ObserveClusterAsync(
-        ClusterView view, HostFiles found, string folder, CancellationToken cancellationToken)
+    public string? Ca { get; set; }
+    public ConcurrentBag<(EtcdMember, HostAnswer)> Answers { get; } = [];
+    public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
+}
+
+/// <summary>Collects what a new or a downloaded backup records about its cluster, and compares its snapshot with the members.</summary>
+internal sealed class BackupInspector(ClusterContext context)
+{
+    public async Task<BackedUpCluster> ObserveClusterAsync(
+        ClusterView view, BackupHostFiles found, string folder, CancellationToken cancellationToken)
     {
         string? ca = found.Ca ?? context.Staging.Files.ReadText(context.Staging.CaCertificatePath);
         BackedUpCluster cluster = await BackedUpCluster.ObserveAsync(
@@ -37,7 +41,7 @@ internal sealed partial class ClusterBackup
     }
 
     /// <param name="view">The members to compare the snapshot with; null for none.</param>
-    private async Task<EtcdSnapshot> CheckAsync(
+    public async Task<EtcdSnapshot> CheckAsync(
         ClusterView? view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
         EtcdSnapshot snapshot = view is null ? read
@@ -56,22 +60,22 @@ internal sealed partial class ClusterBackup
         return snapshot;
     }
 
-    private EtcdBackup Backup(EtcdMember source, DateTimeOffset time, string? clusterId, string? uid, EtcdSnapshot snapshot) => new()
+    public EtcdBackup Describe(EtcdMember source, DateTimeOffset time, string? clusterId, string? uid, EtcdSnapshot snapshot) => new()
     {
-        Path = SnapshotName,
+        Path = BackupWriter.SnapshotName,
         Cluster = context.Topology.ToString(),
         ClusterId = clusterId,
         ClusterUid = uid,
         Time = time,
         Source = source.Name,
-        Snapshot = snapshot with { Path = SnapshotName },
+        Snapshot = snapshot with { Path = BackupWriter.SnapshotName },
         Topology = context.Topology with { ClusterId = context.Topology.ClusterId ?? clusterId, ClusterUid = uid },
     };
 
-    // An unreachable host is only a warning, so that the backup is still taken.
-    private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
+    /// <summary>An unreachable host is only a warning, so that the backup is still taken.</summary>
+    public async Task<BackupHostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        var found = new HostFiles();
+        var found = new BackupHostFiles();
         RunEvents warningEvents = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
@@ -101,12 +105,4 @@ internal sealed partial class ClusterBackup
         return found;
     }
 
-    private sealed class HostFiles
-    {
-        public string? Ca { get; set; }
-
-        public ConcurrentBag<(EtcdMember, HostAnswer)> Answers { get; } = [];
-        public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
-        public ConcurrentDictionary<string, EtcdBackupImage> Images { get; } = new(StringComparer.Ordinal);
-    }
 }

@@ -1,33 +1,27 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-internal sealed partial class ClusterBackup
+/// <summary>
+/// Writes a backup on the workstation. Its files are collected in a temporary folder, and get their final names when they are complete.
+/// </summary>
+internal static class BackupWriter
 {
-    private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
+    public const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
-    private static bool IsFile(string path) => BackupFiles.CompressionOf(path) is not null;
+    public static bool IsFile(string path) => BackupFiles.CompressionOf(path) is not null;
 
-    private static string FolderOf(string path) => IsFile(path) ? Path.GetDirectoryName(path)! : path;
+    public static string FolderOf(string path) => IsFile(path) ? Path.GetDirectoryName(path)! : path;
 
-    private async Task<EtcdBackup> WriteAsync(
-        string path, HostFiles found, Func<string, Task<EtcdBackup>> save, CancellationToken cancellationToken)
+    /// <param name="path">The snapshot file, or the folder in which the backup gets a generated name.</param>
+    /// <param name="defaultCompression">Applies unless the extension of <paramref name="path"/> names a compression.</param>
+    /// <param name="save">Saves the snapshot as <see cref="SnapshotName"/> in the temporary folder that it receives.</param>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>, <c>SnapshotRenameFailed</c>.</exception>
+    public static async Task<EtcdBackup> WriteAsync(
+        string path, EtcdCompression defaultCompression, BackupHostFiles found, Func<string, Task<EtcdBackup>> save,
+        CancellationToken cancellationToken)
     {
         string folder = FolderOf(path);
         string part = BackupFiles.NewTemporaryFolder(folder);
@@ -36,7 +30,8 @@ internal sealed partial class ClusterBackup
         {
             StagingFiles.CreatePrivateFolder(part);
             EtcdBackup backup = await save(part);
-            EtcdCompression compression = BackupFiles.CompressionOf(path) is { } named and not EtcdCompression.None ? named : Compression;
+            EtcdCompression compression =
+                BackupFiles.CompressionOf(path) is { } named and not EtcdCompression.None ? named : defaultCompression;
             BackupFiles files = IsFile(path) ? new(path) : BackupFiles.NewIn(folder, backup);
             if (compression != EtcdCompression.None)
             {
@@ -100,7 +95,7 @@ internal sealed partial class ClusterBackup
     }
 
     // If the move to the final path fails, the snapshot is kept, because there may be no chance to take another.
-    private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
+    private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, BackupHostFiles found)
     {
         string name = SnapshotName + SnapshotArchive.ExtensionOf(backup.Snapshot.Compression);
         string snapshot = Path.Combine(part, name);
@@ -120,7 +115,7 @@ internal sealed partial class ClusterBackup
         }
     }
 
-    private static void RequireNotExists(BackupFiles files)
+    public static void RequireNotExists(BackupFiles files)
     {
         if (files.Exist)
         {

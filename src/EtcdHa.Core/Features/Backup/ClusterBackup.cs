@@ -1,19 +1,6 @@
-using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.BackupTimer;
-using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -23,8 +10,10 @@ namespace EtcdHa.Core.Features.Backup;
 /// rest of this folder verifies and encrypts snapshots, applies the retention policy, and manages the hosts' scheduled backups.
 /// </summary>
 /// <param name="sources">The members from which the snapshot may be taken.</param>
-internal sealed partial class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
+internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
+    private readonly BackupInspector _inspector = new(context);
+
     /// <summary>The compression of the snapshot files. If the path names a snapshot file, its extension takes precedence.</summary>
     public EtcdCompression Compression { get; init; }
 
@@ -36,18 +25,20 @@ internal sealed partial class ClusterBackup(ClusterContext context, IReadOnlyLis
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
-        if (IsFile(path))
+        if (BackupWriter.IsFile(path))
         {
-            RequireNotExists(new BackupFiles(path));
+            BackupWriter.RequireNotExists(new BackupFiles(path));
         }
 
-        Task<HostFiles> inspection = ObserveHostsAsync(cancellationToken);
+        Task<BackupHostFiles> inspection = _inspector.ObserveHostsAsync(cancellationToken);
         Task<ClusterView> observation = context.ObserveAsync([], cancellationToken);
         await Task.WhenAll(observation, inspection);
-        HostFiles found = await inspection;
-        BackedUpCluster cluster = await ObserveClusterAsync(await observation, found, FolderOf(path), cancellationToken);
+        BackupHostFiles found = await inspection;
+        BackedUpCluster cluster =
+            await _inspector.ObserveClusterAsync(await observation, found, BackupWriter.FolderOf(path), cancellationToken);
         EtcdQuorumMember[] order = OrderSources(cluster);
-        return await WriteAsync(path, found, part => SaveAsync(cluster, order, part, cancellationToken), cancellationToken);
+        return await BackupWriter.WriteAsync(
+            path, Compression, found, part => SaveAsync(cluster, order, part, cancellationToken), cancellationToken);
     }
 
     // A member that has kept data that the others have lost comes first. Healthy members follow, because each has just answered a
@@ -89,7 +80,7 @@ internal sealed partial class ClusterBackup(ClusterContext context, IReadOnlyLis
             await ClusterRecorder.RecordInEtcdAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
         }
 
-        string path = Path.Combine(folder, SnapshotName);
+        string path = Path.Combine(folder, BackupWriter.SnapshotName);
         for (int i = 0; ; i++)
         {
             EtcdMember member = order[i].Member!;
@@ -107,7 +98,7 @@ internal sealed partial class ClusterBackup(ClusterContext context, IReadOnlyLis
                 EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
                     context.Etcd, context.Topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot =
-                    await CheckAsync(cluster.HasKeptData(member) ? null : view, member, saved, cancellationToken);
+                    await _inspector.CheckAsync(cluster.HasKeptData(member) ? null : view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
                 // Try the next member if the snapshot is damaged, or if its data differs from the others'. The second case needs three
@@ -124,7 +115,8 @@ internal sealed partial class ClusterBackup(ClusterContext context, IReadOnlyLis
 
                 // A member that has missed a restore, or that runs in another cluster, has its own cluster ID.
                 string? clusterId = order[i].Health?.ClusterId ?? cluster.Id;
-                return Backup(member, time, clusterId, clusterId == cluster.Id ? cluster.Uid : snapshot.ClusterUid, snapshot) with
+                string? uid = clusterId == cluster.Id ? cluster.Uid : snapshot.ClusterUid;
+                return _inspector.Describe(member, time, clusterId, uid, snapshot) with
                 {
                     HasLeader = order[i].ServingState == EtcdServingState.Serving,
                     IsAfterDataLoss = cluster.Loss is not null && !cluster.HasKeptData(member),

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Net;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -16,7 +14,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// The actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done, which it finds by reading the staging
 /// folder and by testing which CAs the members trust.
 /// </summary>
-internal sealed partial class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
+internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
@@ -34,6 +32,11 @@ internal sealed partial class CaRotator(ClusterContext context, RotationRequest 
     public string ApiServerCaPath => _files.ApiServerCaPath;
 
     public string OldKeyPath => _oldKey.Path;
+
+    private RotationInspector Inspector => field ??= new(context, request, _rotation, _files);
+
+    /// <inheritdoc cref="RotationInspector.ObserveAsync"/>
+    public Task<RotationState> ObserveAsync(CancellationToken cancellationToken) => Inspector.ObserveAsync(cancellationToken);
 
     /// <summary>Waits for the cluster to be healthy, for example after an election. Throws if a problem remains.</summary>
     public async Task RequireHealthyAsync(CancellationToken cancellationToken)
@@ -83,7 +86,7 @@ internal sealed partial class CaRotator(ClusterContext context, RotationRequest 
         // Unknown clients have certificates from the old CA, so they keep their access in a rollback unless that CA was removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
-            RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+            RequireKnown(await Inspector.UnknownClientsAsync(state.ControlPlane, cancellationToken));
         }
 
         if (state.IsBeforeSigning)
@@ -97,7 +100,7 @@ internal sealed partial class CaRotator(ClusterContext context, RotationRequest 
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
-        RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
+        RequireKnown(await Inspector.UnknownClientsAsync(state.ControlPlane, cancellationToken));
         if (OutdatedCertificates(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
         {
             string why = $"{string.Join(", ", old)}: not signed by the target CA, or not served by etcd yet";
@@ -262,7 +265,7 @@ internal sealed partial class CaRotator(ClusterContext context, RotationRequest 
     public ValueTask DisposeAsync()
     {
         _renewal.Dispose();
-        return _controlPlane.DisposeAsync();
+        return Inspector.DisposeAsync();
     }
 
     // Throws if the staging folder lacks the signing CA's key. Reports a copy on a host, but never downloads it.

@@ -1,31 +1,30 @@
 using System.Collections.Concurrent;
 using System.Net;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-internal sealed partial class CaRotator
+/// <summary>Observes how far a CA rotation has progressed, and which clients it would affect. Changes nothing.</summary>
+internal sealed class RotationInspector(ClusterContext context, RotationRequest request, StagedRotation rotation, RotationFiles files)
+    : IAsyncDisposable
 {
     private readonly ControlPlaneHosts _controlPlane = new(context);
 
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
-        if (_rotation.IsCleanupPending)
+        if (rotation.IsCleanupPending)
         {
             return new() { IsCleanupOnly = true };
         }
 
         // Throws if -Phase is out of order. Check this before connecting to any control plane host.
-        EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
+        EtcdCaRotationPhase? begun = rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
@@ -45,15 +44,17 @@ internal sealed partial class CaRotator
         return new()
         {
             Begun = begun,
-            HasStagedCa = _folder.Files.Exists(_folder.CaCertificatePath),
-            HasOldKey = begun is null ? _folder.Files.Exists(_folder.CaKeyPath) : _rotation.HasOldKey,
-            WasOldCaRemoved = _rotation.WasOldDropped,
-            IsOutgoingExpired = CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
+            HasStagedCa = context.Staging.Files.Exists(context.Staging.CaCertificatePath),
+            HasOldKey = begun is null ? context.Staging.Files.Exists(context.Staging.CaKeyPath) : rotation.HasOldKey,
+            WasOldCaRemoved = rotation.WasOldDropped,
+            IsOutgoingExpired = CertificateDocument.TryRead(rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
             IsLockedOut = isLockedOut,
             UnknownClients = unknown,
             ControlPlane = controlPlane,
         };
     }
+
+    public ValueTask DisposeAsync() => _controlPlane.DisposeAsync();
 
     private async Task<IReadOnlyList<ControlPlaneHost>> InspectControlPlaneAsync(CancellationToken cancellationToken)
     {
@@ -82,11 +83,12 @@ internal sealed partial class CaRotator
 
         // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
         var expired = new ConcurrentBag<bool>();
-        await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
+        await ForEachAsync(async (_, session, token) => expired.Add(await files.HasExpiredAsync(session, token)), cancellationToken);
         return expired.All(isExpired => isExpired);
     }
 
-    private async Task<IReadOnlyList<string>> UnknownClientsAsync(
+    /// <summary>Describes the connected clients that are not on a control plane host, on the workstation or in -KnownClient.</summary>
+    public async Task<IReadOnlyList<string>> UnknownClientsAsync(
         IReadOnlyList<ControlPlaneHost> controlPlane, CancellationToken cancellationToken)
     {
         var seen = new ConcurrentBag<(string, IPAddress)>();
@@ -126,4 +128,7 @@ internal sealed partial class CaRotator
             .. servers.Order(StringComparer.Ordinal),
         ];
     }
+
+    private Task ForEachAsync(Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
+        => context.OnHostsAsync(context.Topology.Members, work, cancellationToken);
 }

@@ -8,10 +8,8 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Certificates;
 
@@ -19,9 +17,10 @@ namespace EtcdHa.Core.Features.Certificates;
 /// Renews the leaf certificates of running members: issues them in the staging folder, copies them to the host, and verifies that the
 /// member presents them. No restart is needed, because etcd rereads its certificate files for each connection.
 /// </summary>
-internal sealed partial class CertificateRenewal(ClusterContext context) : IDisposable
+internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
     private readonly StagingFolder _folder = new(context.StagingPath);
+    private readonly RenewalInspector _inspector = new(context);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
     // One member without keys is enough, because an interrupted renewal may have left the other members' keys in the staging folder.
@@ -32,6 +31,14 @@ internal sealed partial class CertificateRenewal(ClusterContext context) : IDisp
     /// configuration.
     /// </summary>
     public bool IsTopologyNew { get; init; }
+
+    private RenewalVerifier Verifier => field ??= new(context, _inspector);
+
+    /// <summary>Inspects the members with <see cref="RenewalInspector"/>, which describes the parameters and the errors.</summary>
+    public Task<IReadOnlyList<MemberRenewal>> ObserveAsync(
+        IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
+        bool mustSign = true)
+        => _inspector.ObserveAsync(members, names, within, cancellationToken, mustSign);
 
     /// <summary>Renews one member at a time, and stops at the first failure.</summary>
     /// <param name="renewed">Called for each renewed certificate after the certificate has been verified.</param>
@@ -86,15 +93,15 @@ internal sealed partial class CertificateRenewal(ClusterContext context) : IDisp
     {
         EtcdMember member = renewal.Member;
         await IssueAsync(renewal, cancellationToken);
-        Dictionary<string, CertificateDocument> issued = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
+        Dictionary<string, CertificateDocument> issued = renewal.Names.ToDictionary(name => name, name => _inspector.Staged(member, name)!);
         using EtcdClientCredentials client = ClientOf(renewal);
-        var access = new EtcdAccess(client, AnswerTimeout);
-        IReadOnlyList<EtcdEndpointHealth> before = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
+        var access = new EtcdAccess(client, RenewalInspector.AnswerTimeout);
+        IReadOnlyList<EtcdEndpointHealth> before = await Verifier.CheckHealthAsync(access, cancellationToken);
 
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         if (renewal.Names.Contains(KubeadmCertificates.PeerName))
         {
-            await RequirePeersAsync(member, cancellationToken);
+            await Verifier.RequirePeersAsync(member, cancellationToken);
         }
 
         context.Log.Verbose($"{member}: copying the new certificates");
@@ -107,7 +114,7 @@ internal sealed partial class CertificateRenewal(ClusterContext context) : IDisp
         }
         else if (renewal.IsEtcdRunning)
         {
-            shown = await VerifyAsync(member, issued, access, before, cancellationToken);
+            shown = await Verifier.VerifyAsync(member, issued, access, before, cancellationToken);
             context.Log.Verbose($"{member}: etcd serves the new certificates");
         }
         else

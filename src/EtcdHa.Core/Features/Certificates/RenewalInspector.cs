@@ -1,26 +1,23 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-internal sealed partial class CertificateRenewal
+/// <summary>Inspects the members' certificates, decides which to renew, and refuses a renewal that cannot work. Changes nothing.</summary>
+internal sealed class RenewalInspector(ClusterContext context)
 {
-    // For one request, including an SSH login.
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>For one request, including an SSH login.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly string[] Serving = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
+
+    private readonly StagingFolder _folder = new(context.StagingPath);
 
     private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
 
@@ -180,10 +177,10 @@ internal sealed partial class CertificateRenewal
         }
     }
 
-    private CertificateDocument? Staged(EtcdMember member, string name)
+    public CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    private async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTimeout);

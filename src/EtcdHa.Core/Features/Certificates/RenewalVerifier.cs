@@ -1,30 +1,31 @@
-using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-internal sealed partial class CertificateRenewal
+/// <summary>Verifies that the other members accept a member's new certificates, and that the member presents them.</summary>
+internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector inspector)
 {
     // Within this time, the member must present its new certificate, and the other members must accept its new peer certificate.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly StagingFolder _folder = new(context.StagingPath);
+
     private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
 
-    // Open peer connections survive a certificate change, so a rejected certificate would go unnoticed until etcd restarts. The test
-    // connections start on the member's host, because etcd also checks a peer's source address.
-    private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<EtcdEndpointHealth>> CheckHealthAsync(EtcdAccess access, CancellationToken cancellationToken)
+        => Probe.CheckAllAsync(context.Topology, access, cancellationToken);
+
+    /// <summary>
+    /// Open peer connections survive a certificate change, so a rejected certificate would go unnoticed until etcd restarts. The test
+    /// connections start on the member's host, because etcd also checks a peer's source address.
+    /// </summary>
+    public async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.PeerName;
         using EtcdClientCredentials peer = ClientCertificateFiles.Read(
@@ -51,7 +52,7 @@ internal sealed partial class CertificateRenewal
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTimeout);
+        limit.CancelAfter(RenewalInspector.AnswerTimeout);
         try
         {
             var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(context.Topology)), host.ConnectAsync);
@@ -64,7 +65,9 @@ internal sealed partial class CertificateRenewal
         }
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
+    /// <param name="before">The members' health before the certificates were replaced.</param>
+    /// <returns>The serial numbers that the member presents, by certificate name.</returns>
+    public async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
         EtcdMember member, Dictionary<string, CertificateDocument> issued, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
         CancellationToken cancellationToken)
     {
@@ -77,8 +80,8 @@ internal sealed partial class CertificateRenewal
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);
         while (true)
         {
-            IReadOnlyList<PresentedCertificate> shown = await ReadPresentedAsync(member, cancellationToken);
-            IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
+            IReadOnlyList<PresentedCertificate> shown = await inspector.ReadPresentedAsync(member, cancellationToken);
+            IReadOnlyList<EtcdEndpointHealth> rows = await CheckHealthAsync(access, cancellationToken);
             var serials = shown.Where(s => s.Pem is not null)
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
             PresentedCertificate? other = shown.FirstOrDefault(s => s.Pem is not null

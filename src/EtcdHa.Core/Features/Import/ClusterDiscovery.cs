@@ -1,45 +1,37 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-internal sealed partial class ClusterImporter
+/// <summary>What an import and a refresh share: they find the host of each entry in a member list, and collect warnings.</summary>
+/// <param name="context">Its topology is the one that the operator supplied.</param>
+internal abstract class ClusterDiscovery(ClusterContext context, IEtcdHealthClient etcd, bool isRefresh)
 {
-    private readonly List<string> _warnings = [];
-    private readonly ClusterSurvey _survey = new(
+    protected ClusterContext Context => context;
+
+    protected List<string> Warnings { get; } = [];
+    protected ClusterSurvey Survey { get; } = new(
         context, etcd,
         isRefresh ? (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token) : ObservedHost.DiscoverAsync);
 
-    private EtcdTopology Given => context.Topology;
+    protected EtcdTopology Given => context.Topology;
 
-    private ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts) => new(
-        topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), _warnings,
+    protected ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts) => new(
+        topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), Warnings,
         hosts);
 
-    private async Task<FoundMember[]> FindHostsAsync(
+    protected async Task<FoundMember[]> FindHostsAsync(
         IReadOnlyList<EtcdClusterMember> entries, Func<EtcdClusterMember, ObservedHost?> hostOf, CancellationToken cancellationToken)
     {
-        await _survey.InspectAsync(entries.Where(entry => hostOf(entry) is null).Select(GuessHost), cancellationToken);
+        await Survey.InspectAsync(entries.Where(entry => hostOf(entry) is null).Select(GuessHost), cancellationToken);
         return [.. entries.Select(entry => new FoundMember(entry, hostOf(entry)?.Via ?? GuessHost(entry), hostOf(entry)))];
     }
 
     // Returns a member with guessed SSH settings: those of the topology's member at the same address, of the member with the same name,
     // or of the first member. The topology of an import is written to reach the hosts, so there a name is as good as an address.
-    private EtcdMember GuessHost(EtcdClusterMember entry)
+    protected EtcdMember GuessHost(EtcdClusterMember entry)
     {
         IEnumerable<EtcdMember> candidates = isRefresh ? Given.Members : Given.Members.Skip(1);
         if (candidates.FirstOrDefault(m => IsAt(m, entry) || (!isRefresh && m.Name == entry.Name)) is { } listed)
@@ -52,35 +44,35 @@ internal sealed partial class ClusterImporter
         return new(entry.Name, host) { SshTarget = At(like, host) };
     }
 
-    private EtcdClusterMember[] Named(IReadOnlyList<EtcdClusterMember> entries)
+    protected EtcdClusterMember[] Named(IReadOnlyList<EtcdClusterMember> entries)
     {
-        _warnings.AddRange(entries.Where(e => e.Name.Length == 0)
+        Warnings.AddRange(entries.Where(e => e.Name.Length == 0)
             .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it."));
         return [.. entries.Where(e => e.Name.Length > 0)];
     }
 
     // etcd's key matters only for a cluster without a record, such as one that was restored by hand.
-    private async Task<string?[]> KeysAsync(string id, ObservedHost[] hosts, ObservedHost[] queried, CancellationToken cancellationToken)
+    protected async Task<string?[]> KeysAsync(string id, ObservedHost[] hosts, ObservedHost[] queried, CancellationToken cancellationToken)
         => hosts.Any(h => h.Records.Any(record => record.ClusterId == id)) ? []
-            : [.. (await _survey.QueryRunningAsync(queried, _survey.ReadUidAsync, cancellationToken)).Values.Select(key => key.Uid)];
+            : [.. (await Survey.QueryRunningAsync(queried, Survey.ReadUidAsync, cancellationToken)).Values.Select(key => key.Uid)];
 
     // Copies of the key on other hosts are reported later, as drift.
-    private static string CaKeyHostOf(FoundMember[] members, string? preferred)
+    protected static string CaKeyHostOf(FoundMember[] members, string? preferred)
         => members.Where(m => m.Host?.AppliedSettings.HasCaKey == true).OrderBy(m => m.Entry.Name != preferred).FirstOrDefault()?.Entry.Name
             ?? EtcdTopology.NoCaKeyHost;
 
-    private static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
+    protected static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
 
-    private static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
+    protected static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
         ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, entry.PeerUrls[0]);
 
-    private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
+    protected static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    private static IReadOnlyList<EtcdClusterMember> EntriesOf(string initialCluster)
+    protected static IReadOnlyList<EtcdClusterMember> EntriesOf(string initialCluster)
         => [.. initialCluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => Entry(e[0], e[1]))];
 
-    private static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
+    protected static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
 
     private EtcdSshTarget? At(EtcdSshTarget? target, string host) => target is null ? null : target with
     {

@@ -1,18 +1,8 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
@@ -33,7 +23,7 @@ internal sealed record ImportedCluster(
 /// without a quorum, and with hosts that are down.
 /// </summary>
 /// <param name="context">Its topology is the one that the operator supplied. An import starts from the first member.</param>
-internal sealed partial class ClusterImporter(ClusterContext context, IEtcdHealthClient etcd, bool isRefresh)
+internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient etcd, bool isRefresh)
 {
     private static readonly TimeSpan KeyTime = TimeSpan.FromSeconds(10);
 
@@ -49,8 +39,9 @@ internal sealed partial class ClusterImporter(ClusterContext context, IEtcdHealt
     /// <exception cref="EtcdCertificateException"><c>HostClientCertificateNotFound</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>, <c>StagingFolderNotEmpty</c>.</exception>
     /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
-    public async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
-        => isRefresh ? await RefreshAsync(cancellationToken) : await ImportAsync(cancellationToken);
+    public async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken) => isRefresh
+        ? await new ClusterRefresher(context, etcd, SourceCluster).ObserveAsync(cancellationToken)
+        : await new FirstImport(context, etcd, KubernetesVersion).ObserveAsync(cancellationToken);
 
     /// <summary>Reads the CA key from the first host that has it. The caller must zero the returned bytes.</summary>
     /// <exception cref="EtcdCertificateException"><c>HostCaKeyNotFound</c>.</exception>

@@ -1,32 +1,26 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-internal sealed partial class ClusterImporter
+/// <summary>Updates an outdated topology. It inspects all of the topology's hosts, and chooses the cluster to follow.</summary>
+/// <param name="sourceCluster">The UID or ID of the cluster to follow; null for the topology's.</param>
+internal sealed class ClusterRefresher(ClusterContext context, IEtcdHealthClient etcd, string? sourceCluster)
+    : ClusterDiscovery(context, etcd, isRefresh: true)
 {
     private SurveyedCluster[] _clusters = [];
 
-    private async Task<ImportedCluster> RefreshAsync(CancellationToken cancellationToken)
+    public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
     {
-        EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
+        EtcdTopology? staged = TopologyStore.FindStaged(Context.StagingPath);
         if (staged is null)
         {
-            ImportedStaging.RequireEmptyOrImported(context.StagingPath);
+            ImportedStaging.RequireEmptyOrImported(Context.StagingPath);
         }
 
         // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
@@ -36,11 +30,11 @@ internal sealed partial class ClusterImporter
             ? Given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
             : Given;
         ClusterIdentity known = isStagedOwn ? IdentityWithStaged(stale, staged!) : ClusterIdentity.Of(stale);
-        await _survey.InspectAsync(Given.Members, cancellationToken);
+        await Survey.InspectAsync(Given.Members, cancellationToken);
         _clusters = await ClustersAsync(known.Uid, cancellationToken);
         SurveyedCluster cluster = (_clusters.Length > 0
-            ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
-            : ClusterRecognition.WithoutData(stale, known, _survey.Hosts)) ?? throw NotFound();
+            ? ClusterRecognition.Identify(stale, known, _clusters, sourceCluster)
+            : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(cluster, cancellationToken);
         FoundMember[] members = await FindHostsAsync(entries, entry => HostOf(entry, cluster.Id), cancellationToken);
 
@@ -63,20 +57,20 @@ internal sealed partial class ClusterImporter
         };
         topology = topology with { ClusterUid = cluster.Uid ?? ClusterIdentity.ChooseUid(topology, cluster.Id, Sha256Of(ca), [], []) };
         topology = HostSettings.Apply(
-            topology, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!), _warnings);
+            topology, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!), Warnings);
         if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, context.StagingPath, staged, Given);
+            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, Context.StagingPath, staged, Given);
         }
 
-        _warnings.AddRange(members.Where(m => m.Host is null).Select(
+        Warnings.AddRange(members.Where(m => m.Host is null).Select(
             m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
         return Result(TopologyRules.Validate(topology).Topology, ca, members, own);
     }
 
     private ClusterIdentity IdentityWithStaged(EtcdTopology stale, EtcdTopology staged)
     {
-        var folder = new StagingFolder(context.StagingPath);
+        var folder = new StagingFolder(Context.StagingPath);
         return ClusterIdentity.Of(
             stale with { ClusterId = stale.ClusterId ?? staged.ClusterId, ClusterUid = stale.ClusterUid ?? staged.ClusterUid },
             StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
@@ -89,7 +83,7 @@ internal sealed partial class ClusterImporter
         ObservedHost[] witnesses = HostsOfCluster(id);
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
-            ?? _survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
+            ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
 
         bool IsConfiguredAsEntry(ObservedHost host) => (host.ClusterId ?? id) == id && (host.Name ?? host.Config?.NodeName) == entry.Name;
 
@@ -97,9 +91,9 @@ internal sealed partial class ClusterImporter
     }
 
     // If no host has data with this cluster ID, returns the hosts without data that still have the expected member's manifest.
-    private ObservedHost[] HostsOfCluster(string id) => _survey.Hosts.Any(h => h.ClusterId == id)
-        ? [.. _survey.Hosts.Where(h => h.ClusterId == id)]
-        : [.. _survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
+    private ObservedHost[] HostsOfCluster(string id) => Survey.Hosts.Any(h => h.ClusterId == id)
+        ? [.. Survey.Hosts.Where(h => h.ClusterId == id)]
+        : [.. Survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
 
     // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
@@ -108,22 +102,22 @@ internal sealed partial class ClusterImporter
         ObservedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
         IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
-            await _survey.QueryRunningAsync(hosts, _survey.ListAsync, cancellationToken);
+            await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
         IReadOnlyList<EtcdClusterMember>? listed = answers.Values
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First();
         if (listed is null)
         {
-            _warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
+            Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
             return configured;
         }
 
         int common = listed.Count(entry => configured.Any(known => known.PeerUrls[0] == entry.PeerUrls[0]));
         ClusterHistory history = new ClusterHistory(new(cluster.Uid)).With("a host", hosts.SelectMany(host => host.Records));
         if (common < Math.Max(listed.Count, configured.Count) && history.IsMemberListOutdated(
-            cluster.Id, await _survey.QueryRunningAsync(hosts, _survey.ReadUidAsync, cancellationToken), listed.Count, common))
+            cluster.Id, await Survey.QueryRunningAsync(hosts, Survey.ReadUidAsync, cancellationToken), listed.Count, common))
         {
-            _warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
+            Warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
             return configured;
         }
 
@@ -153,12 +147,12 @@ internal sealed partial class ClusterImporter
 
     private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)
     {
-        IGrouping<string, ObservedHost>[] groups = [.. _survey.Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
-        EtcdTopology expected = Given with { ClusterUid = SourceCluster ?? knownUid };
+        IGrouping<string, ObservedHost>[] groups = [.. Survey.Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
+        EtcdTopology expected = Given with { ClusterUid = sourceCluster ?? knownUid };
         return await Task.WhenAll(groups.Select(async group =>
         {
             // The quorum matters only if the hosts have the data of different clusters.
-            var health = _survey.QueryRunningAsync(groups.Length > 1 ? group : [], _survey.CheckAsync, cancellationToken);
+            var health = Survey.QueryRunningAsync(groups.Length > 1 ? group : [], Survey.CheckAsync, cancellationToken);
             string?[] keys = await KeysAsync(group.Key, [.. group], [.. group], cancellationToken);
             string uid = ClusterIdentity.ChooseUid(
                 expected, group.Key, Sha256Of(MostCommon(group.Select(h => h.Ca))), [.. group.SelectMany(h => h.Records)], keys);
@@ -189,9 +183,9 @@ internal sealed partial class ClusterImporter
             Subject = Given,
         };
 
-    private string Describe(EtcdMember member) => _survey.HostAt(member.Address) switch
+    private string Describe(EtcdMember member) => Survey.HostAt(member.Address) switch
     {
-        null => (_survey.FailureAt(member.Address)?.Message ?? "the host could not be reached").TrimEnd('.'),
+        null => (Survey.FailureAt(member.Address)?.Message ?? "the host could not be reached").TrimEnd('.'),
         { ClusterId: { } id } host => $"host {member.Address} has the data of member {host.Name ?? host.MemberId} from cluster "
             + (Array.Find(_clusters, cluster => cluster.Id == id)?.Name ?? id),
         _ => $"{member.Address} has no etcd data",

@@ -1,31 +1,30 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-internal sealed partial class ClusterImporter
+/// <summary>Reads a cluster for which there is no topology yet. It starts from the host of the first member.</summary>
+/// <param name="kubernetesVersion">Null to derive the version from the manifests.</param>
+internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd, string? kubernetesVersion)
+    : ClusterDiscovery(context, etcd, isRefresh: false)
 {
     private static readonly EtcdError[] HostIsDown =
         [EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.EtcdNotRunning];
 
-    private async Task<ImportedCluster?> ImportAsync(CancellationToken cancellationToken)
+    /// <returns>Null if a host that is up could not be inspected. The host's error has then been reported.</returns>
+    public async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
     {
-        context.Events.Progress(null, $"Reading the member list from {context.Hosts.NameOf(Given.Members[0])}");
-        ObservedHost start = await _survey.InspectAsync(Given.Members[0], cancellationToken);
+        Context.Events.Progress(null, $"Reading the member list from {Context.Hosts.NameOf(Given.Members[0])}");
+        ObservedHost start = await Survey.InspectAsync(Given.Members[0], cancellationToken);
         (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = await MembersAsync(start, cancellationToken);
         FoundMember[] members = await FindHostsAsync(entries, entry => HostOf(entry, start), cancellationToken);
         if (!AcceptsAbsent(members, start))
@@ -40,14 +39,14 @@ internal sealed partial class ClusterImporter
         bool hasOwnData = start.ClusterId is not null
             && entries.Any(e => e.Name == NameOf(start) && (e.Id is "" || e.Id == start.MemberId));
         bool hasVersion = ManifestDifference.ImageOf(start.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
-        EtcdEndpointHealth? health = isAnswering && !(hasOwnData && hasVersion) ? await _survey.CheckAsync(start, cancellationToken) : null;
+        EtcdEndpointHealth? health = isAnswering && !(hasOwnData && hasVersion) ? await Survey.CheckAsync(start, cancellationToken) : null;
         string? id = hasOwnData ? start.ClusterId : health?.ClusterId ?? Given.ClusterId;
         ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
 
         // The inspection does not see an etcd that runs under an unexpected user, but its answer shows that it runs.
         ObservedHost[] answering = isAnswering ? [start with { IsEtcdRunning = true }] : [];
         string? uid = id is null ? null : await UidAsync(id, ca, own, answering, cancellationToken);
-        EtcdTopology topology = FirstTopology.Of(Given, members, start, KubernetesVersion, health?.Version, _warnings);
+        EtcdTopology topology = FirstTopology.Of(Given, members, start, kubernetesVersion, health?.Version, Warnings);
         topology = TopologyRules.Validate(topology with
         {
             ClusterId = id,
@@ -60,13 +59,13 @@ internal sealed partial class ClusterImporter
             topology = topology with { Unmanaged = await UnmanagedAsync(topology, own, cancellationToken) };
         }
 
-        _warnings.InsertRange(0, FirstTopology.WarningsAbout(topology, own));
+        Warnings.InsertRange(0, FirstTopology.WarningsAbout(topology, own));
         return Result(topology, ca, members, own);
     }
 
     private ObservedHost? HostOf(EtcdClusterMember entry, ObservedHost start)
     {
-        ObservedHost? host = entry.Name == NameOf(start) ? start : _survey.HostAt(GuessHost(entry).Address);
+        ObservedHost? host = entry.Name == NameOf(start) ? start : Survey.HostAt(GuessHost(entry).Address);
         return host is not null && NameOf(host) == entry.Name && !HasOtherData(host, start) ? host : null;
     }
 
@@ -77,19 +76,19 @@ internal sealed partial class ClusterImporter
         bool isAccepted = true;
         foreach ((EtcdClusterMember entry, EtcdMember via, _) in members.Where(m => m.Host is null))
         {
-            ObservedHost? host = _survey.HostAt(via.Address);
-            Exception error = host is null ? _survey.FailureAt(via.Address)!
+            ObservedHost? host = Survey.HostAt(via.Address);
+            Exception error = host is null ? Survey.FailureAt(via.Address)!
                 : new EtcdHostException(EtcdError.MemberNameMismatch, host.HostName, entry.Name, NameOf(host)) { Subject = via };
             bool isReused = host is not null && HasOtherData(host, start);
             if (isReused || (error is EtcdHaException known && HostIsDown.Contains(known.Id)))
             {
-                _warnings.Add((isReused ? $"{host!.HostName} has the data of another cluster." : error.Message)
+                Warnings.Add((isReused ? $"{host!.HostName} has the data of another cluster." : error.Message)
                     + $" The topology assumes that {entry.Name} is configured like the other members. "
                     + "If its host returns, run Import-EtcdCluster -Refresh. Otherwise, run Get-EtcdCluster for the next steps.");
             }
             else
             {
-                context.Events.HostFailed(via with { Name = entry.Name }, error);
+                Context.Events.HostFailed(via with { Name = entry.Name }, error);
                 isAccepted = false;
             }
         }
@@ -102,12 +101,12 @@ internal sealed partial class ClusterImporter
     {
         try
         {
-            return (Named(await _survey.ListAsync(start, cancellationToken)), true);
+            return (Named(await Survey.ListAsync(start, cancellationToken)), true);
         }
         catch (EtcdHaException e) when (e.Id is EtcdError.EtcdMemberListFailed or EtcdError.HostClientCertificateNotFound)
         {
             IReadOnlyList<EtcdSnapshotMember>? stored =
-                await HostDatabase.MembersAsync(context.Hosts, start.Via, start.DatabasePath, cancellationToken);
+                await HostDatabase.MembersAsync(Context.Hosts, start.Via, start.DatabasePath, cancellationToken);
             IReadOnlyList<EtcdClusterMember> entries = stored is [_, ..]
                 ? [.. stored.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))]
                 : EntriesOf(start.Settings["initial-cluster"] ?? "");
@@ -116,7 +115,7 @@ internal sealed partial class ClusterImporter
                 throw;
             }
 
-            _warnings.Add($"{e.Message} The member list was read from the {(stored is [_, ..] ? "database" : "initial-cluster flag")} on "
+            Warnings.Add($"{e.Message} The member list was read from the {(stored is [_, ..] ? "database" : "initial-cluster flag")} on "
                 + $"{start.HostName} instead. Check the list, and then run Get-EtcdCluster for the next steps.");
             return (Named(entries), false);
         }
@@ -129,7 +128,7 @@ internal sealed partial class ClusterImporter
         string uid = ClusterIdentity.ChooseUid(Given, id, Sha256Of(ca), [.. hosts.SelectMany(h => h.Records)], keys);
         if (keys is [{ } key] && key != uid)
         {
-            _warnings.Add($"The data has the cluster UID {key}, but the hosts have no record of that cluster. EtcdHa treats them as a "
+            Warnings.Add($"The data has the cluster UID {key}, but the hosts have no record of that cluster. EtcdHa treats them as a "
                 + "copy, with a UID of its own. If they are the original cluster after a restore by hand, run "
                 + $"Import-EtcdCluster -Refresh -SourceCluster {key} on the new topology before any other command.");
         }
@@ -143,7 +142,7 @@ internal sealed partial class ClusterImporter
         EtcdUnmanagedFiles[] all = await Task.WhenAll(found.Select(async host =>
         {
             EtcdMember member = topology.Members.First(m => m.Name == NameOf(host));
-            HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
+            HostSession session = await Context.Hosts.OpenAsync(host.Via, cancellationToken);
             bool hasOwnConfig = InitialClusterState.AreEquivalent(KubeadmConfigWriter.Write(topology, member), host.KubeadmConfig);
             bool hasOwnKubeletFiles =
                 await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken);

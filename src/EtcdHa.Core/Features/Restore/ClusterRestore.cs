@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
@@ -7,7 +6,6 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -22,7 +20,7 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The actions of <see cref="RestoreProcedure"/>. Each is safe to repeat after an interruption.</summary>
-internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
+internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
 {
     private readonly long _start = context.Clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, EtcdTools> _tools = new(StringComparer.Ordinal);
@@ -40,6 +38,11 @@ internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequ
         context.Topology, "Restore-EtcdCluster",
         $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"
             + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}"));
+
+    private RestoreInspector Inspector => field ??= new(context, request, Checks);
+
+    /// <inheritdoc cref="RestoreInspector.ObserveAsync"/>
+    public Task<RestoreState> ObserveAsync(CancellationToken cancellationToken) => Inspector.ObserveAsync(cancellationToken);
 
     public PhaseAction? Preflight(RestoreState state)
         => InstallPreflight.Of(context, Install(state, state.Desired, state.Pending), anyData: true);
@@ -77,9 +80,9 @@ internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequ
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
         await ForEachAsync(
             state, state.Pending,
-            (_, target, restorer, token)
-                => restorer.MarkAsync(
-                    IdOf(state.Source, state.Desired), revisions, RestoreState.IsDamaged(state.Hosts[target.Member.Name]), token),
+            (_, target, restorer, token) => restorer.MarkAsync(
+                RestoreInspector.IdOf(state.Source, state.Desired), revisions, RestoreState.IsDamaged(state.Hosts[target.Member.Name]),
+                token),
             cancellationToken);
 
         // The record of the old ID identifies a host that misses the restore.
@@ -293,6 +296,8 @@ internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequ
         });
     }
 
+    public void Dispose() => Inspector.Dispose();
+
     /// <summary>Requires that etcd's member list has exactly the topology's members, and no learner.</summary>
     /// <exception cref="EtcdClusterException"><c>RestoreMemberListMismatch</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
@@ -315,7 +320,7 @@ internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequ
     // The cluster may have regained its quorum during the upload, so the hosts are inspected again just before the members stop.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        RestoreState now = state with { Hosts = await ObserveHostsAsync(cancellationToken) };
+        RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
         await Checks.RequireQuorumLostAsync(now, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
             is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
@@ -341,7 +346,7 @@ internal sealed partial class ClusterRestore(ClusterContext context, RestoreRequ
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(
-                Math.Max(state.NewestKnownRevision, await NewestKnownAsync(state, state.Members, cancellationToken)),
+                Math.Max(state.NewestKnownRevision, await Inspector.NewestKnownAsync(state, state.Members, cancellationToken)),
                 context.Clock.GetUtcNow());
     }
 

@@ -1,27 +1,22 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using System.Text;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
-using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Host.Files;
-using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
 
-internal sealed partial class ClusterRestore
+/// <summary>Observes the source and the hosts of a restore, and finds an interrupted restore to resume. Changes nothing.</summary>
+internal sealed class RestoreInspector(ClusterContext context, RestoreRequest request, RestoreChecks checks) : IDisposable
 {
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
@@ -84,7 +79,7 @@ internal sealed partial class ClusterRestore
             NewestKnownRevision = _newestKnown.Value,
             OldHosts = oldHosts,
             IsLive = request.RollsBack && state.Pending.Length > 0
-                && await Checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
+                && await checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
             WithoutCertificates = ca.IsStaged
                 ? await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
                 : state.Members,
@@ -93,9 +88,11 @@ internal sealed partial class ClusterRestore
 
     public void Dispose() => _snapshot?.Dispose();
 
-    // Identifies a restore, so that a later run can resume it. The ID includes the image, because only some etcd versions can raise the
-    // revision, so images can build different data from the same snapshot.
-    private static string IdOf(RestoreSource source, EtcdTopology desired)
+    /// <summary>
+    /// Identifies a restore, so that a later run can resume it. The ID includes the image, because only some etcd versions can raise the
+    /// revision, so images can build different data from the same snapshot.
+    /// </summary>
+    public static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
     // The cluster ID marks the cluster as existing. Without it, a member that later loses its data could bootstrap a separate cluster.
@@ -171,7 +168,8 @@ internal sealed partial class ClusterRestore
         };
     }
 
-    private async Task<IReadOnlyDictionary<string, InspectedHost>> ObserveHostsAsync(CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>RestoreHostUnreachable</c>: a host that is not named as lost does not answer.</exception>
+    public async Task<IReadOnlyDictionary<string, InspectedHost>> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore;
         EtcdTopology topology = context.Topology;
@@ -205,7 +203,8 @@ internal sealed partial class ClusterRestore
         return await NewestKnownAsync(resumed, old, cancellationToken) >= first;
     }
 
-    private async Task<long> NewestKnownAsync(RestoreState state, EtcdMember[] members, CancellationToken cancellationToken)
+    /// <summary>Returns the highest revision in the source and in the members' data; 0 if none is known.</summary>
+    public async Task<long> NewestKnownAsync(RestoreState state, EtcdMember[] members, CancellationToken cancellationToken)
     {
         DataPosition?[] found = await Task.WhenAll(members.Where(m => state.Hosts[m.Name].Data.HasMember)
             .Select(m => HostDatabase.PositionAsync(context.Hosts, m, HostDatabase.PathOf(state.Desired), cancellationToken)));

@@ -1,21 +1,17 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>Splits an upgrade or downgrade into <see cref="Hops"/>, and runs the checks before and after it. Changes no member.</summary>
+/// <summary>Splits an upgrade or downgrade into <see cref="Hops"/>, and pulls their images. Changes no member.</summary>
 /// <param name="view">The current state of the cluster, including all hosts.</param>
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
-internal sealed partial class ClusterUpgrade(ClusterView view, EtcdTopology desired, string stagingPath)
+internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, string stagingPath)
 {
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
@@ -58,8 +54,11 @@ internal sealed partial class ClusterUpgrade(ClusterView view, EtcdTopology desi
     public EtcdMember? Starting
         => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member).OfType<EtcdMember>().FirstOrDefault(MayStart);
 
+    public UpgradeChecks Checks => new(this, view, desired, stagingPath);
+
     private EtcdTopology Now => view.Quorum.Topology;
-    private Version? Next => VersionOf(Hops is [var first, ..] ? first : desired);
+    /// <summary>The etcd version of the first hop.</summary>
+    public Version? Next => VersionOf(Hops is [var first, ..] ? first : desired);
 
     /// <summary>Returns the members that do not run the topology's etcd version.</summary>
     public static IReadOnlyList<EtcdMember> MembersOnOtherVersion(ClusterView view, EtcdTopology topology)
@@ -144,7 +143,7 @@ internal sealed partial class ClusterUpgrade(ClusterView view, EtcdTopology desi
         }
     }
 
-    private IEnumerable<(EtcdTopology Hop, EtcdTopology Before)> Steps => Hops.Zip(Hops.Prepend(Now));
+    public IEnumerable<(EtcdTopology Hop, EtcdTopology Before)> Steps => Hops.Zip(Hops.Prepend(Now));
 
     /// <summary>
     /// Waits until etcd's cluster version matches the topology's etcd version, and no downgrade is in progress. etcd raises its cluster
@@ -171,23 +170,23 @@ internal sealed partial class ClusterUpgrade(ClusterView view, EtcdTopology desi
         return hasExpectedVersion && view.Hosts[member.Name].IsKubeletRunning;
     }
 
-    // Returns the etcd version in the member's static pod manifest, whether or not etcd is running.
-    private static Version? Installed(ClusterView view, EtcdMember member)
+    /// <summary>Returns the etcd version in the member's static pod manifest, whether or not etcd is running.</summary>
+    public static Version? Installed(ClusterView view, EtcdMember member)
         => view.Hosts.GetValueOrDefault(member.Name)?.Manifest is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
     // The versions in the manifests count too, because an interrupted upgrade may have left a member that is not running.
     private static IEnumerable<Version> All(ClusterView view) => Running(view).Select(m => m.Version)
         .Concat(view.Quorum.Topology.Members.Select(m => Installed(view, m)).OfType<Version>());
 
-    private static Version? Oldest(ClusterView view) => Running(view).Select(m => m.Version).Min();
+    public static Version? Oldest(ClusterView view) => Running(view).Select(m => m.Version).Min();
 
     /// <summary>Returns the topology's etcd version, or null if its image tag contains no version.</summary>
     public static Version? VersionOf(EtcdTopology topology) => EtcdImage.VersionOf(EtcdImage.TagOf(topology));
 
-    private static int? DowngradeMinor(ClusterView view)
+    public static int? DowngradeMinor(ClusterView view)
         => view.Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.DowngradeTarget));
 
-    private static IEnumerable<(EtcdMember Member, Version Version)> Running(ClusterView view)
+    public static IEnumerable<(EtcdMember Member, Version Version)> Running(ClusterView view)
         => view.Quorum.Members.Where(m => m.Member is not null)
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));

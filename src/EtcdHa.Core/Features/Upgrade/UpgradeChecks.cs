@@ -1,22 +1,28 @@
-using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
+using static EtcdHa.Core.Features.Upgrade.ClusterUpgrade;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-internal sealed partial class ClusterUpgrade
+/// <summary>The checks that run before an upgrade or a downgrade. Changes nothing.</summary>
+internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, EtcdTopology desired, string stagingPath)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
 
-    public async Task<IReadOnlyList<UpgradeCheck>> CheckAsync(
+    private readonly Version? _oldest = Oldest(view);
+
+    private EtcdTopology Now => view.Quorum.Topology;
+
+    private IReadOnlyList<EtcdTopology> Hops => upgrade.Hops;
+
+    private Version? Next => upgrade.Next;
+
+    public async Task<IReadOnlyList<UpgradeCheck>> RunAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
@@ -47,7 +53,8 @@ internal sealed partial class ClusterUpgrade
                 $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
-                UpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+                UpgradeCheckKind.UpgradePath, upgrade.Description,
+                Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
         if (Now.ImageDigest is not null && desired.ImageDigest is null)
         {
@@ -108,7 +115,7 @@ internal sealed partial class ClusterUpgrade
     // Returns advice if the version is too old to start with the cluster's data; otherwise null.
     private string? RollbackRemedy(Version version)
     {
-        if (!DowngradesData)
+        if (!upgrade.DowngradesData)
         {
             return null;
         }
@@ -129,7 +136,7 @@ internal sealed partial class ClusterUpgrade
             return $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}.";
         }
 
-        return MayDowngrade ? null : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
+        return upgrade.MayDowngrade ? null : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
     }
 
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
@@ -152,7 +159,7 @@ internal sealed partial class ClusterUpgrade
                 : Row(UpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 
-        if (DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
+        if (upgrade.DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
         {
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(UpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
@@ -181,7 +188,7 @@ internal sealed partial class ClusterUpgrade
     {
         string[] renamed =
         [
-            .. Steps.Select(s => (Old: Arguments(s.Before), New: Arguments(s.Hop))).Where(s => s.Old.Except(s.New).Any())
+            .. upgrade.Steps.Select(s => (Old: Arguments(s.Before), New: Arguments(s.Hop))).Where(s => s.Old.Except(s.New).Any())
                 .Select(s => $"--{string.Join(", --", s.Old.Except(s.New))} becomes --{string.Join(", --", s.New.Except(s.Old))}"),
         ];
         try

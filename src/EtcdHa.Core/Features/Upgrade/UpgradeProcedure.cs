@@ -114,7 +114,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             upgrade = UpgradeOf(view);
         }
 
-        Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
+        Require(await upgrade.Checks.RunAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
         // -HoldLast prefers the leader, which avoids a leadership transfer. The choice stays even if the leader changes, because the
         // operator confirms a plan that names this member.

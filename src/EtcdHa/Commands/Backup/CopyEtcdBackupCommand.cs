@@ -60,7 +60,7 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
     {
         if (await cluster.Pipeline.ShouldProcessAsync(_folder, $"Download the newest scheduled backups of {cluster.Topology}"))
         {
-            await new ClusterBackup(cluster.Context, cluster.Members).DownloadAsync(
+            await new BackupDownloader(cluster.Context, cluster.Members).DownloadAsync(
                 _folder, Newest, cluster.Pipeline.WriteObject, cancellationToken);
         }
     }

@@ -303,7 +303,8 @@ public sealed class ClusterBackupTests : IDisposable
     private async Task<IReadOnlyList<EtcdBackup>> DownloadAsync(TestCluster cluster, int count)
     {
         List<EtcdBackup> downloaded = [];
-        await Work(cluster, Health()).DownloadAsync(_files.Path, count, downloaded.Add, TestContext.Current.CancellationToken);
+        await new BackupDownloader(ContextOf(cluster, Health()), cluster.Topology.Members)
+            .DownloadAsync(_files.Path, count, downloaded.Add, TestContext.Current.CancellationToken);
         return downloaded;
     }
 
@@ -332,13 +333,15 @@ public sealed class ClusterBackupTests : IDisposable
     private Task<EtcdBackup> TakeAsync(TestCluster cluster, FakeHealth health, string path, TimeProvider? clock = null)
         => Work(cluster, health, clock).TakeAsync(path, TestContext.Current.CancellationToken);
 
-    private ClusterBackup Work(TestCluster cluster, FakeHealth health, TimeProvider? clock = null) => new(
+    private ClusterBackup Work(TestCluster cluster, FakeHealth health, TimeProvider? clock = null)
+        => new(ContextOf(cluster, health, clock), cluster.Topology.Members);
+
+    private ClusterContext ContextOf(TestCluster cluster, FakeHealth health, TimeProvider? clock = null) =>
         cluster.Context(health: health) with
         {
             Events = new RunEvents { Warning = _warnings.Add, HostFailed = (member, _) => _failed.Add(member.Name) },
             Clock = clock ?? TimeProvider.System,
-        },
-        cluster.Topology.Members);
+        };
 
     private sealed class StoppedClock : TimeProvider
     {

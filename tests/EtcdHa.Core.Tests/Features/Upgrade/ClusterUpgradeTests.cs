@@ -23,7 +23,7 @@ public sealed class ClusterUpgradeTests
         Assert.Equal(["3.5.32-0", "3.6.14-0"], update.Hops.Select(l => l.ImageTag));
         Wording.Approve(Row(update, UpgradeCheckKind.UpgradePath).Finding);
         Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, UpgradeCheckKind.Version).Finding);
-        Assert.DoesNotContain(update.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
+        Assert.DoesNotContain(update.Checks.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class ClusterUpgradeTests
         ClusterUpgrade on = new(view, UpgradePath.Desired(now, "3.5.33", null), "/staging");
         Assert.Equal((true, false), (back.CancelsDowngrade, back.DowngradesData));
         Assert.Equal((false, false), (on.CancelsDowngrade, on.DowngradesData));
-        Assert.DoesNotContain(back.Evaluate().Concat(on.Evaluate()), c => c.Severity == EtcdCheckSeverity.Error);
+        Assert.DoesNotContain(back.Checks.Evaluate().Concat(on.Checks.Evaluate()), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
     // etcd 3.5 does not report a downgrade, and ends the downgrade when it becomes the leader.
@@ -188,7 +188,8 @@ public sealed class ClusterUpgradeTests
         Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
     }
 
-    private static UpgradeCheck Row(ClusterUpgrade update, UpgradeCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
+    private static UpgradeCheck Row(ClusterUpgrade update, UpgradeCheckKind check)
+        => Assert.Single(update.Checks.Evaluate(), c => c.Check == check);
 
     private static ClusterView View(params string[] versions) => View(Topology, versions);
 
