@@ -104,5 +104,4 @@ internal sealed class BackupInspector(ClusterContext context)
         }, cancellationToken);
         return found;
     }
-
 }

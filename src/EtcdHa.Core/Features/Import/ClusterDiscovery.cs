@@ -12,6 +12,7 @@ internal abstract class ClusterDiscovery(ClusterContext context, IEtcdHealthClie
     protected ClusterContext Context => context;
 
     protected List<string> Warnings { get; } = [];
+
     protected ClusterSurvey Survey { get; } = new(
         context, etcd,
         isRefresh ? (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token) : ObservedHost.DiscoverAsync);
