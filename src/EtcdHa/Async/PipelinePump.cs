@@ -13,7 +13,8 @@ namespace EtcdHa.Async;
 /// </summary>
 /// <param name="work">Cancelled whenever the work must stop.</param>
 /// <param name="stop">Cancelled by Ctrl+C. The work never receives this token, so its callbacks cannot delay the response.</param>
-internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
+internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold, CancellationTokenSource work, CancellationToken stop)
+    : IPipeline
 {
     /// <summary>How long the work may keep running after Ctrl+C. The prompt must return within 2 s.</summary>
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
@@ -71,7 +72,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     public void WriteObject(object? value)
     {
-        if (!cmdlet.TryHold(value))
+        if (tryHold is null || !tryHold(value))
         {
             Post(() => cmdlet.WriteObject(value));
         }

@@ -3,21 +3,20 @@ using System.Security;
 
 namespace EtcdHa.Async;
 
-public abstract partial class AsyncCmdlet
+/// <summary>Prompts the user and runs the user's commands. Call these methods only on the pipeline thread.</summary>
+internal static class UserInteraction
 {
-    /// <summary>
-    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set, for an action that does not call ShouldProcess. Read it only on the pipeline
-    /// thread.
-    /// </summary>
-    private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
-        ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
+    /// <summary>Whether -WhatIf or <c>$WhatIfPreference</c> is set, for an action that does not call ShouldProcess.</summary>
+    public static bool IsWhatIf(this PSCmdlet cmdlet) => cmdlet.MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
+        ? LanguagePrimitives.IsTrue(given)
+        : LanguagePrimitives.IsTrue(cmdlet.GetVariableValue("WhatIfPreference"));
 
     // Returns null if the session is not interactive.
-    internal SecureString? PromptForSecret(string question)
+    public static SecureString? PromptForSecret(this PSCmdlet cmdlet, string question)
     {
         try
         {
-            if (Host?.UI is not { } user)
+            if (cmdlet.Host?.UI is not { } user)
             {
                 return null;
             }
@@ -32,12 +31,14 @@ public abstract partial class AsyncCmdlet
     }
 
     // ShouldContinue would make Yes the default answer.
-    internal bool Ask(string caption, string question)
+    public static bool Ask(this PSCmdlet cmdlet, string caption, string question)
     {
         // If the console's input is redirected, the prompt would take the next line of a script as its answer.
-        bool isUnattended = (Host?.Name == "ConsoleHost" && Console.IsInputRedirected)
-            || (MyInvocation.BoundParameters.TryGetValue("Confirm", out object? confirm) && !LanguagePrimitives.IsTrue(confirm));
-        if (isUnattended || IsWhatIf || Host?.UI is not { } user)
+        bool readsScript = cmdlet.Host?.Name == "ConsoleHost" && Console.IsInputRedirected;
+        bool skipsPrompts =
+            cmdlet.MyInvocation.BoundParameters.TryGetValue("Confirm", out object? confirm) && !LanguagePrimitives.IsTrue(confirm);
+        bool isUnattended = readsScript || skipsPrompts;
+        if (isUnattended || cmdlet.IsWhatIf() || cmdlet.Host?.UI is not { } user)
         {
             return false;
         }
@@ -52,7 +53,7 @@ public abstract partial class AsyncCmdlet
         }
     }
 
-    internal string? Call(object command, string argument)
+    public static string? Call(this PSCmdlet cmdlet, object command, string argument)
     {
         const string Script = """
             $ErrorActionPreference = 'Stop'
@@ -63,9 +64,9 @@ public abstract partial class AsyncCmdlet
             """;
         try
         {
-            foreach (PSObject output in InvokeCommand.InvokeScript(true, ScriptBlock.Create(Script), null, command, argument))
+            foreach (PSObject output in cmdlet.InvokeCommand.InvokeScript(true, ScriptBlock.Create(Script), null, command, argument))
             {
-                WriteVerbose($"{output}");
+                cmdlet.WriteVerbose($"{output}");
             }
 
             return null;

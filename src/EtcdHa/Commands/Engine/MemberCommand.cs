@@ -12,10 +12,16 @@ namespace EtcdHa.Commands;
 /// The root of this folder's base classes, which connect cmdlets to the core. It resolves each piped topology, selects the members and asks
 /// for confirmation. The work starts only after the last pipeline object has arrived.
 /// </summary>
-public abstract class MemberCommand : AsyncCmdlet
+/// <remarks>
+/// <para>A cmdlet that works only on the workstation derives from this class. <see cref="ClusterCommand"/> adds SSH and several clusters,
+/// and its subclasses <see cref="ProcedureCommand"/> and <see cref="GuideCommand"/> change the hosts.</para>
+/// <para>If an inherited parameter would have no effect, the cmdlet hides it by overriding the property without [Parameter].</para>
+/// </remarks>
+public abstract class MemberCommand : PSCmdlet, IDisposable
 {
     private const string DefaultTopologyName = "etcd.yaml";
 
+    private readonly AsyncRunner _runner = new();
     private readonly List<MemberWork> _work = [];
     private readonly HashSet<(EtcdTopology, string, EtcdMember?)> _seen = [];
     private readonly List<KnownTopology> _known = [];
@@ -121,7 +127,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
-    internal sealed override bool TryHold(object? output)
+    private bool TryHold(object? output)
     {
         if (_held is not { } held || output is not EtcdMemberResult result)
         {
@@ -147,6 +153,22 @@ public abstract class MemberCommand : AsyncCmdlet
             this.Require(Topology, Take);
         }
     }
+
+    /// <inheritdoc/>
+    protected override void EndProcessing() => _runner.Run(this, ProcessAllAsync, TryHold);
+
+    /// <inheritdoc/>
+    protected sealed override void StopProcessing() => _runner.Stop();
+
+    /// <summary>Cancels any remaining work. PowerShell calls this method when the command ends, even if the pipeline ends early.</summary>
+    public void Dispose()
+    {
+        Dispose(true);
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>Cancels the work. May be called more than once.</summary>
+    protected virtual void Dispose(bool disposing) => _runner.Dispose();
 
     private void Take()
     {
@@ -198,7 +220,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
-    private protected sealed override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    private async Task ProcessAllAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         if (_work.Count == 0)
         {
@@ -231,7 +253,7 @@ public abstract class MemberCommand : AsyncCmdlet
         }
     }
 
-    /// <summary>Runs on the thread pool.</summary>
+    /// <summary>Runs on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>
     private protected abstract Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken);
 

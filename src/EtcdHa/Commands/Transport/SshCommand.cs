@@ -54,7 +54,7 @@ public abstract class SshCommand : MemberCommand
     {
         base.BeginProcessing();
         _connections = RunspaceConnections.Take();
-        IsDryRun = !MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") || IsWhatIf;
+        IsDryRun = !MyInvocation.MyCommand.Parameters.ContainsKey("WhatIf") || this.IsWhatIf();
         Begin();
     }
 
