@@ -1,3 +1,4 @@
+using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
@@ -7,7 +8,9 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Formatting;
 using EtcdHa.Paths;
@@ -71,7 +74,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class TestEtcdClusterHealthCommand : SshCommand
+public sealed class TestEtcdClusterHealthCommand : MemberCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -80,6 +83,15 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
 
     private (string? Ca, string? Certificate, string? Key) _files;
     private bool _waits;
+    private SshConnectionLease? _connections;
+
+    /// <summary>
+    /// The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file
+    /// etcd.yaml in the current location.
+    /// </summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation, PSDefaultValue(Help = "./etcd.yaml")]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
     /// Makes the cmdlet return a single Boolean instead of one result per endpoint. The value is $true if every endpoint is healthy.
@@ -141,8 +153,28 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? KeyPath { get; set; }
 
-    private protected override void Begin()
+    /// <summary>
+    /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
+    /// first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.
+    /// </summary>
+    [Parameter, Credential]
+    public PSCredential? Credential { get; set; }
+
+    /// <summary>The password for sudo. The default is the password of -Credential.</summary>
+    [Parameter]
+    public SecureString? SudoPassword { get; set; }
+
+    /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
+    [Parameter]
+    public SecureString? KeyPassphrase { get; set; }
+
+    private SshConnectionLease Connections => _connections ?? throw new InvalidOperationException("The cmdlet has not begun.");
+
+    /// <inheritdoc/>
+    protected override void BeginProcessing()
     {
+        base.BeginProcessing();
+        _connections = RunspaceConnections.Take();
         _waits = Wait || MyInvocation.BoundParameters.ContainsKey(nameof(Timeout));
         this.Require(null, () =>
         {
@@ -154,6 +186,13 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
             _files = (Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
         });
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _connections?.Dispose();
     }
 
     private protected override string? Effect => null;
@@ -168,12 +207,13 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         // Piped members can arrive in any order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
-        ISshConnector connector = Connector(pipeline);
-        var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
-        var tunneled = new HealthProbe(new EtcdHealthClient(), connector, Targets, FromOf(members[0].Topology));
+        ISshConnector connector = Connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+        var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+        var direct = new HealthProbe(new EtcdHealthClient(), null, targets);
+        var tunneled = new HealthProbe(new EtcdHealthClient(), connector, targets, FromOf(members[0].Topology));
         Dictionary<string, EtcdClientCredentials> credentials = [];
         Dictionary<EtcdTopology, ClusterHosts> hosts = members.Select(work => work.Topology).Distinct()
-            .ToDictionary(topology => topology, topology => new ClusterHosts(connector, member => Targets.Resolve(member, topology)));
+            .ToDictionary(topology => topology, topology => new ClusterHosts(connector, member => targets.Resolve(member, topology)));
         Dictionary<EtcdTopology, StartWatch> watches =
             hosts.ToDictionary(h => h.Key, h => new StartWatch(h.Key, h.Value, TimeProvider.System));
         try

@@ -78,13 +78,6 @@ public abstract class SshCommand : MemberCommand
             ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>
-    /// Reuses the connections of earlier cmdlets in the pipeline. Call this method only once per cmdlet, so that the user enters each key
-    /// passphrase only once.
-    /// </summary>
-    private protected ISshConnector Connector(IPipeline pipeline)
-        => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-
     private protected string ConnectionMessage(ResolvedSshTarget target) =>
         _connections!.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
 }
