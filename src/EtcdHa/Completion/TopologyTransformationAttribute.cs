@@ -15,7 +15,10 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     // is therefore converted to a placeholder, and the cmdlet reports the error.
     private static readonly ConditionalWeakTable<EtcdTopology, EtcdHaException> Invalid = [];
 
-    /// <summary>Whether the parameter rejects a piped result object that describes a single member instead of a whole cluster.</summary>
+    /// <summary>
+    /// Whether the parameter rejects a piped result that describes a single member. A cmdlet that always changes the whole cluster sets
+    /// this property, because the operator probably did not intend to change all members.
+    /// </summary>
     public bool RefusesMemberResults { get; set; }
 
     /// <summary>

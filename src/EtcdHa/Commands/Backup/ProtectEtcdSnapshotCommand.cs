@@ -1,4 +1,6 @@
+using EtcdHa.Async;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -24,9 +26,15 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsSecurity.Protect, "EtcdSnapshot", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
-public sealed class ProtectEtcdSnapshotCommand : SnapshotFileCommand
+public sealed class ProtectEtcdSnapshotCommand : AsyncCmdlet
 {
+    private readonly SnapshotFileBatch _files = new("Encrypt the snapshot", path => path + EtcdBackup.EncryptedExtension);
     private string[] _certificates = [];
+
+    /// <summary>The path of the snapshot file. Wildcards are not expanded.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
+    public string Path { get; set; } = "";
 
     /// <summary>
     /// The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The
@@ -35,12 +43,13 @@ public sealed class ProtectEtcdSnapshotCommand : SnapshotFileCommand
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string[] CertificatePath { get; set; } = [];
 
-    private protected override string Activity => "Encrypt the snapshot";
+    /// <inheritdoc/>
+    protected override void BeginProcessing() => this.Require(null, () => _certificates = FilePaths.New(this, CertificatePath)!);
 
-    private protected override void Begin() => _certificates = FilePaths.New(this, CertificatePath)!;
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => _files.Add(this, Path);
 
-    private protected override string TargetOf(string path) => path + EtcdBackup.EncryptedExtension;
-
-    private protected override Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken)
-        => EncryptedSnapshot.EncryptAsync(path, target, _certificates, progress, cancellationToken);
+    private protected override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => _files.WriteAsync(
+        pipeline,
+        (path, target, progress) => EncryptedSnapshot.EncryptAsync(path, target, _certificates, progress, cancellationToken));
 }

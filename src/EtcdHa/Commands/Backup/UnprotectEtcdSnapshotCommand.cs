@@ -1,5 +1,7 @@
 using System.Security;
+using EtcdHa.Async;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -17,9 +19,15 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsSecurity.Unprotect, "EtcdSnapshot", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
-public sealed class UnprotectEtcdSnapshotCommand : SnapshotFileCommand
+public sealed class UnprotectEtcdSnapshotCommand : AsyncCmdlet
 {
+    private readonly SnapshotFileBatch _files = new("Decrypt the snapshot", TargetOf);
     private string _key = "";
+
+    /// <summary>The path of the snapshot file. Wildcards are not expanded.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
+    public string Path { get; set; } = "";
 
     /// <summary>
     /// The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the
@@ -32,14 +40,17 @@ public sealed class UnprotectEtcdSnapshotCommand : SnapshotFileCommand
     [Parameter]
     public SecureString? Passphrase { get; set; }
 
-    private protected override string Activity => "Decrypt the snapshot";
+    /// <inheritdoc/>
+    protected override void BeginProcessing() => this.Require(null, () => _key = FilePaths.New(this, KeyPath));
 
-    private protected override void Begin() => _key = FilePaths.New(this, KeyPath);
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => _files.Add(this, Path);
 
-    private protected override string TargetOf(string path)
-        => path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.OrdinalIgnoreCase)
-            ? path[..^EtcdBackup.EncryptedExtension.Length] : path + ".db";
+    private protected override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => _files.WriteAsync(
+        pipeline,
+        (path, target, progress) => EncryptedSnapshot.DecryptAsync(path, target, _key, Passphrase, progress, cancellationToken));
 
-    private protected override Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken)
-        => EncryptedSnapshot.DecryptAsync(path, target, _key, Passphrase, progress, cancellationToken);
+    private static string TargetOf(string path) => path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.OrdinalIgnoreCase)
+        ? path[..^EtcdBackup.EncryptedExtension.Length]
+        : path + ".db";
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -19,8 +20,16 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Unregister, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UnregisterEtcdBackupScheduleCommand : WholeClusterCommand
+public sealed class UnregisterEtcdBackupScheduleCommand : ProcedureCommand
 {
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
     private protected override string Activity => "Disabling scheduled backups";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);

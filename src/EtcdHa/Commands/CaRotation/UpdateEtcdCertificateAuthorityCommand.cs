@@ -65,10 +65,15 @@ namespace EtcdHa.Commands;
     VerbsData.Update, "EtcdCertificateAuthority", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = Forward)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
+public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 {
     private const string Forward = "Forward";
     private const string Back = "Back";
+
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
     /// Runs only one phase of the CA rotation. The phases are, in order: TrustBoth, Reissue and RemoveOldCa. You can repeat the most
@@ -111,6 +116,9 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override string Activity => "Rotating the CA";
 

@@ -85,7 +85,7 @@ public abstract class ClusterCommand : MemberCommand
     private protected virtual bool IsSequential => false;
 
     /// <inheritdoc/>
-    protected sealed override void BeginProcessing()
+    protected override void BeginProcessing()
     {
         base.BeginProcessing();
         _connections = RunspaceConnections.Take();

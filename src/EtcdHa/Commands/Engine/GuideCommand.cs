@@ -12,6 +12,9 @@ namespace EtcdHa.Commands;
 /// </summary>
 public abstract class GuideCommand : ClusterCommand
 {
+    // Whether the cmdlet asks for confirmation even if no running member is disrupted.
+    private bool _confirmsRoutinePlan;
+
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull, TopologyTransformation]
@@ -20,14 +23,26 @@ public abstract class GuideCommand : ClusterCommand
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss.</summary>
     private protected virtual OperationSettings Limits => new();
 
+    /// <summary>Whether the cmdlet may stop or restart a running member.</summary>
+    private protected virtual bool MayDisruptMembers => false;
+
     private protected sealed override bool ChangesClusters => true;
     private protected sealed override bool IsGuideStep => true;
 
     /// <param name="members">The members from -Member or from the pipeline; all members by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    /// <summary>Whether the cmdlet asks for confirmation even if no running member is disrupted.</summary>
-    private protected virtual bool ConfirmsRoutinePlan => true;
+    /// <inheritdoc/>
+    protected sealed override void BeginProcessing()
+    {
+        base.BeginProcessing();
+
+        // With the default $ConfirmPreference (High), a disruptive cmdlet asks only before it stops or restarts a running etcd.
+        bool hasDefaultPreference = !MyInvocation.BoundParameters.ContainsKey("Confirm")
+            && LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)
+            && preference == ConfirmImpact.High;
+        _confirmsRoutinePlan = !MayDisruptMembers || IsDryRun || !hasDefaultPreference;
+    }
 
     /// <summary>Checks a member without contacting its host. A member that fails is left out.</summary>
     private protected virtual void Check(ClusterWork cluster, EtcdMember member) => cluster.Hosts.TargetOf(member);
@@ -46,7 +61,7 @@ public abstract class GuideCommand : ClusterCommand
             return;
         }
 
-        if (!ConfirmsRoutinePlan)
+        if (!_confirmsRoutinePlan)
         {
             await cluster.BeginChangesAsync();
         }
@@ -87,6 +102,6 @@ public abstract class GuideCommand : ClusterCommand
             cluster.WriteErrors(e.Failures);
         }
 
-        async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !ConfirmsRoutinePlan) || await cluster.ConfirmAsync(plan);
+        async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !_confirmsRoutinePlan) || await cluster.ConfirmAsync(plan);
     }
 }

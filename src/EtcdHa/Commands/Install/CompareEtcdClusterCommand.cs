@@ -40,7 +40,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsData.Compare, "EtcdCluster", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdDifference), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class CompareEtcdClusterCommand : PlanCommand
+public sealed class CompareEtcdClusterCommand : ClusterCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -55,6 +55,16 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     /// <summary>Does not compare the topology's members with the member list of the running cluster.</summary>
     [Parameter]
     public SwitchParameter SkipMembership { get; set; }
+
+    /// <summary>
+    /// Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default),
+    /// the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to
+    /// the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the
+    /// topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to
+    /// the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.
+    /// </summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
 
     private protected override string Activity => "Comparing the hosts with the topology";
     private protected override StagingUse Staging => StagingUse.IfPresent;
@@ -80,7 +90,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
         }
 
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };
-        IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(Settings), cancellationToken);
+        IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(new() { StaleData = StaleData }), cancellationToken);
         cluster.HasPassed = differences.Count == 0 && !hasFailed;
         cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
     }

@@ -1,3 +1,5 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
@@ -34,13 +36,31 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMemberFiles))]
-public sealed class CopyEtcdMemberFilesCommand : DisruptiveGuideCommand
+public sealed class CopyEtcdMemberFilesCommand : GuideCommand
 {
     /// <summary>Overwrites a host's CA certificate if it differs from the CA certificate in the staging folder.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 
+    /// <summary>
+    /// Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the
+    /// cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such
+    /// as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
     private protected override string Activity => "Copying member files";
+
+    private protected override bool MayDisruptMembers => true;
+
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ReplaceCa ? ClusterOperation.ReplaceFiles : ClusterOperation.CopyFiles, members);

@@ -31,8 +31,18 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdPlan")]
 [OutputType(typeof(EtcdPlan))]
-public sealed class GetEtcdPlanCommand : PlanCommand
+public sealed class GetEtcdPlanCommand : ClusterCommand
 {
+    /// <summary>
+    /// Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default),
+    /// the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to
+    /// the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the
+    /// topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to
+    /// the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.
+    /// </summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
+
     private protected override string Activity => "Planning";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Install, members);
@@ -40,7 +50,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         var planner = new ClusterPlanner(cluster.Context);
-        PlanningResult planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
+        PlanningResult planned = await planner.PlanAsync(cluster.Request(new() { StaleData = StaleData }), cancellationToken);
         if (planned.CompletePlan is { } plan)
         {
             cluster.Pipeline.WriteObject(plan);

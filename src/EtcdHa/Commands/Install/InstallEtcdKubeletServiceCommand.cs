@@ -43,19 +43,36 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdKubeletService))]
-public sealed class InstallEtcdKubeletServiceCommand : DisruptiveGuideCommand
+public sealed class InstallEtcdKubeletServiceCommand : GuideCommand
 {
     /// <summary>How long to wait for the kubelet to start. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 600)]
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the
+    /// cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
+    /// <summary>
+    /// How long to wait until it is safe to restart each member, and for the cluster to become healthy afterwards. Specify a duration such
+    /// as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
     private protected override string Activity => "Configuring the kubelet";
+
+    private protected override bool MayDisruptMembers => true;
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureKubelet, members);
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override OperationSettings Limits => base.Limits with { KubeletTimeout = KubeletTimeout };
+    private protected override OperationSettings Limits
+        => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss, KubeletTimeout = KubeletTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ComponentProcedure(context, new(context.Topology, members, context.StagingPath, new()), new KubeletComponent());

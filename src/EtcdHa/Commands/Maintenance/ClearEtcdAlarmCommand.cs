@@ -31,9 +31,14 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
+public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 {
     private string[] _backupFolders = [];
+
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
     [Parameter]
@@ -72,6 +77,9 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override string Activity => "Clearing alarms";
 

@@ -1,4 +1,5 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
@@ -32,7 +33,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsCommon.Add, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = TopologyFirst)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class AddEtcdMemberCommand : MembershipCommand
+public sealed class AddEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
@@ -58,10 +59,27 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>
+    /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
+    /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
+    /// details, see Install-EtcdCluster.
+    /// </summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
+
+    /// <summary>
+    /// How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster.
+    /// Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => true;
 
     private protected override string Activity => "Adding a member";
+
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new AddMemberRequest(members, TopologyRules.ValidateMemberOnHost(NewMember));
@@ -69,7 +87,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new AddMemberProcedure(context, TopologyRules.ValidateMemberOnHost(NewMember))
         {
-            Install = Install,
+            Install = new() { StaleData = StaleData },
             CatchUpTimeout = CatchUpTimeout,
         };
 }

@@ -1,4 +1,5 @@
 using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
@@ -41,7 +42,7 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsDiagnostic.Repair, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class RepairEtcdMemberCommand : MembershipCommand
+public sealed class RepairEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>The IPv4 or IPv6 address of the replacement host.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the member's current address")]
@@ -70,10 +71,27 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
 
+    /// <summary>
+    /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
+    /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
+    /// details, see Install-EtcdCluster.
+    /// </summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
+
+    /// <summary>
+    /// How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster.
+    /// Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => Address is not null || SshTarget is not null;
 
     private protected override string Activity => "Repairing a member";
+
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(MembershipRequest.OneOf(members));
 
@@ -81,7 +99,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
         => new RepairMemberProcedure(context, RequestFor(MembershipRequest.OneOf(members)))
         {
             SkipSnapshot = SkipSnapshot,
-            Install = Install,
+            Install = new() { StaleData = StaleData },
             CatchUpTimeout = CatchUpTimeout,
         };
 

@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -28,7 +29,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsCommon.Set, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = nameof(Address))]
 [OutputType(typeof(EtcdOperation))]
-public sealed class SetEtcdMemberCommand : MembershipCommand
+public sealed class SetEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>The new IPv4 or IPv6 address. The member's host must already have it.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Address)), ValidateNotNullOrEmpty]
@@ -45,6 +46,21 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
+    /// <summary>
+    /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
+    /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
+    /// details, see Install-EtcdCluster.
+    /// </summary>
+    [Parameter]
+    public EtcdStaleData StaleData { get; set; }
+
+    /// <summary>
+    /// How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster.
+    /// Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => Address is not null;
 
@@ -52,14 +68,15 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(MembershipRequest.OneOf(members));
 
-    private protected override OperationSettings Limits => base.Limits with { MayLoseQuorum = AllowQuorumLoss };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
     {
         ChangeMemberRequest request = RequestFor(MembershipRequest.OneOf(members));
+        var install = new EtcdPlanSettings { StaleData = StaleData };
         return NewName is null
-            ? new MoveMemberProcedure(context, request) { Install = Install }
-            : new RenameMemberProcedure(context, request.Member, request.Changed) { Install = Install };
+            ? new MoveMemberProcedure(context, request) { Install = install }
+            : new RenameMemberProcedure(context, request.Member, request.Changed) { Install = install };
     }
 
     private ChangeMemberRequest RequestFor(EtcdMember member) => NewName is null

@@ -35,9 +35,14 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsCommon.Move, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = Forward)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class MoveEtcdClusterCommand : WholeClusterCommand
+public sealed class MoveEtcdClusterCommand : ProcedureCommand
 {
     private const string Forward = "Forward";
+
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
     /// All members that the cluster has after the migration, as name=address or objects from New-EtcdMember. Their hosts must not be
@@ -74,6 +79,9 @@ public sealed class MoveEtcdClusterCommand : WholeClusterCommand
     /// </summary>
     [Parameter(ParameterSetName = Forward), Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     // Every cluster in the pipeline would use the hosts that the parameters specify.
     private protected override bool IsSequential => true;

@@ -84,7 +84,7 @@ namespace EtcdHa.Commands;
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfSnapshot)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
+public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 {
     private const string OfSnapshot = "Snapshot";
     private const string OfBackup = "Backup";
@@ -204,6 +204,9 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     // The parameters name one cluster and one source of data.
     private protected override bool IsSequential => true;

@@ -28,8 +28,13 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(VerbsLifecycle.Uninstall, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UninstallEtcdClusterCommand : WholeClusterCommand
+public sealed class UninstallEtcdClusterCommand : ProcedureCommand
 {
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>
     /// How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
@@ -39,6 +44,9 @@ public sealed class UninstallEtcdClusterCommand : WholeClusterCommand
     /// <summary>Continues even if the remaining members lose their quorum.</summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     // The staging folder is optional, because uninstalling only renames files on the hosts and copies nothing to them.
     private protected override StagingUse Staging => StagingUse.IfPresent;

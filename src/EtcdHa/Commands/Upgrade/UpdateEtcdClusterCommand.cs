@@ -67,13 +67,18 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
+public sealed class UpdateEtcdClusterCommand : ProcedureCommand
 {
     private const string OfKubernetes = "KubernetesVersion";
     private const string OfEtcd = "EtcdVersion";
 
     // An etcd version, such as 3.5.30, or an image tag, such as 3.5.30-0.
     private const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
+
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(VersionPattern)]
@@ -138,6 +143,9 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
 
     private protected override OperationSettings Limits => new()
     {
