@@ -1,3 +1,4 @@
+using EtcdHa.Async;
 using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Commands;
@@ -30,6 +31,12 @@ public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
 {
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
+
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
+    /// <summary>Hides -ThrottleLimit, because the cmdlet queries all hosts of a cluster at the same time.</summary>
+    public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override string Activity => "Checking scheduled backups";
     private protected override StagingUse Staging => StagingUse.IfPresent;

@@ -23,6 +23,9 @@ public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override string Effect => "Create the etcd certificate authority";
     private protected override StagingUse Staging => StagingUse.Needed;
     private protected override bool RefusesEdits => true;

@@ -72,6 +72,9 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 
+    /// <summary>Hides -FailedMembers, because the cmdlet needs the certificate of only one member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override void Begin()
     {
         if (CertificatesDirectory is { } directory)

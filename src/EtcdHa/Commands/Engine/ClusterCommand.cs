@@ -49,8 +49,8 @@ public abstract class ClusterCommand : MemberCommand
     public virtual int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>
-    /// The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See
-    /// about_EtcdHa_Operations.
+    /// The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If
+    /// another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.
     /// </summary>
     [Parameter, ValidateRange(1, 256)]
     public virtual int ClusterThrottleLimit { get; set; } = FleetOptions.DefaultThrottleLimit;

@@ -61,7 +61,7 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
     /// specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true, DontShow = true), PSDefaultValue(Help = "none")]
-    public EtcdFailedMember[]? FailedMembers { get; set; }
+    public virtual EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>Returns etcd-staging next to the topology file, or the staging folder that the topology was read from.</summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
@@ -228,10 +228,9 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
             return;
         }
 
-        // A cmdlet that works on whole clusters queries these members itself.
         FailedEarlier =
         [
-            .. _failedEarlier.Where(_ => !IsPerTopology).ExceptBy(
+            .. _failedEarlier.ExceptBy(
                 _work.Select(work => MemberResults.KeyOf(work.StagingPath, work.Member)),
                 failed => MemberResults.KeyOf(failed.StagingPath, failed.Member)),
         ];

@@ -81,6 +81,9 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override string Activity => "Clearing alarms";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => AcceptDataLoss is null

@@ -1,3 +1,4 @@
+using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Features.Maintenance;
 
@@ -38,6 +39,9 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
     /// </summary>
     [Parameter, Duration(0, 86400)]
     public TimeSpan Interval { get; set; }
+
+    /// <summary>Hides -ThrottleLimit, because all members must be measured during the same interval.</summary>
+    public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override string Activity => "Reading metrics";
     private protected override StagingUse Staging => StagingUse.IfPresent;

@@ -59,6 +59,9 @@ public sealed class AddEtcdMemberCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     /// <summary>
     /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
     /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
@@ -74,8 +77,8 @@ public sealed class AddEtcdMemberCommand : ProcedureCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    // Every cluster in the pipeline would use the host that the parameters specify.
-    private protected override bool IsSequential => true;
+    /// <summary>Hides -ClusterThrottleLimit, because every cluster would use the host in -NewMember.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
 
     private protected override string Activity => "Adding a member";
 

@@ -83,8 +83,11 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    // Every cluster in the pipeline would use the hosts that the parameters specify.
-    private protected override bool IsSequential => true;
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
+    /// <summary>Hides -ClusterThrottleLimit, because every cluster would use the hosts in -NewMember.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
 
     private protected override string Activity => "Migrating the cluster";
 

@@ -40,6 +40,9 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override string Activity => "Finding recovery options";
 
     // An interrupted restore can leave the topology and the staging folder with different tokens. The diagnosis reports that.
@@ -54,7 +57,12 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        StatusOptions options = new() { Snapshots = Snapshots(cluster, cancellationToken), BackupFolder = _folder };
+        StatusOptions options = new()
+        {
+            Snapshots = Snapshots(cluster, cancellationToken),
+            BackupFolder = _folder,
+            ThrottleLimit = ThrottleLimit,
+        };
         ClusterFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
         IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts);
         foreach (EtcdRecoveryOption option in found)

@@ -208,8 +208,11 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
-    // The parameters name one cluster and one source of data.
-    private protected override bool IsSequential => true;
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
+    /// <summary>Hides -ClusterThrottleLimit, because the parameters name one cluster.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
 
     private protected override string Activity => "Restoring the cluster";
 

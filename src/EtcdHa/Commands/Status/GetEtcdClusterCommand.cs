@@ -69,6 +69,9 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always queries the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     /// <summary>
     /// The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost.
     /// Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.

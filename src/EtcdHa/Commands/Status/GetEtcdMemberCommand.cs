@@ -40,7 +40,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await cluster.ReadFactsAsync(new(), cancellationToken);
+        ClusterFacts facts = await cluster.ReadFactsAsync(new() { ThrottleLimit = ThrottleLimit }, cancellationToken);
         cluster.Pipeline.WriteObjects(
             from status in MemberStatuses.Of(facts)
             where Member is null || cluster.Members.Any(member => member.Name == status.Member?.Name)

@@ -1,3 +1,4 @@
+using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
@@ -37,6 +38,9 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     /// <summary>Returns one Boolean instead of rows. It is $true if the action that -Action names is safe now.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
+
+    /// <summary>Hides -ThrottleLimit, because a decision needs the state of all members at the same time.</summary>
+    public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     private protected override string Activity => "Inspecting the cluster";
     private protected override StagingUse Staging => StagingUse.IfPresent;

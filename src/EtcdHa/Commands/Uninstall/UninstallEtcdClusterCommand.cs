@@ -48,6 +48,9 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     // The staging folder is optional, because uninstalling only renames files on the hosts and copies nothing to them.
     private protected override StagingUse Staging => StagingUse.IfPresent;
 

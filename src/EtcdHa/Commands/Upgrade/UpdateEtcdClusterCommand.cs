@@ -147,6 +147,9 @@ public sealed class UpdateEtcdClusterCommand : ProcedureCommand
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override OperationSettings Limits => new()
     {
         KubeletTimeout = KubeletTimeout,
