@@ -228,7 +228,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     /// <summary>
     /// The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost =
-    /// 'bastion' }. A member's SSH target overrides them.
+    /// 'bastion' }. Use this parameter for the settings that have no parameter of their own: CertificateFile, IdentitiesOnly,
+    /// IdentityAgent, ConnectTimeout, CommandTimeout, SudoMode and AllowWeakAlgorithms. A parameter such as -SshUser overrides the same
+    /// setting in the hashtable. A member's SSH target overrides both.
     /// </summary>
     [Parameter, SshSettings, ValidateNotNull, PSDefaultValue(Help = "from ~/.ssh/config")]
     public EtcdSshSettings Ssh { get; set; } = new();
@@ -260,26 +262,6 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string[]? IdentityFile { get; set; }
 
     /// <summary>
-    /// The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as
-    /// KEYFILE-cert.pub, because such a certificate is tried automatically.
-    /// </summary>
-    [Parameter(DontShow = true), ValidateNotNullOrEmpty]
-    public string[]? CertificateFile { get; set; }
-
-    /// <summary>
-    /// Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch
-    /// for hosts that disconnect after a few rejected keys.
-    /// </summary>
-    [Parameter(DontShow = true)]
-    public SwitchParameter IdentitiesOnly { get; set; }
-
-    /// <summary>
-    /// The SSH agent to use: the path of its socket, none for no agent, or SSH_AUTH_SOCK for the socket in that environment variable.
-    /// </summary>
-    [Parameter(DontShow = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "SSH_AUTH_SOCK; on Windows, the OpenSSH agent")]
-    public string? IdentityAgent { get; set; }
-
-    /// <summary>
     /// The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and
     /// /etc/ssh/ssh_known_hosts.
     /// </summary>
@@ -291,28 +273,6 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
     /// <summary>
-    /// The time limit for connecting and logging in over SSH. A host's own SSH settings can override this limit. Specify a duration such as
-    /// 90s or 5m, or a number of seconds.
-    /// </summary>
-    [Parameter(DontShow = true), Duration, PSDefaultValue(Help = "30s")]
-    public TimeSpan? ConnectTimeout { get; set; }
-
-    /// <summary>
-    /// The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a
-    /// number of seconds.
-    /// </summary>
-    [Parameter(DontShow = true), Duration]
-    public TimeSpan? CommandTimeout { get; set; }
-
-    /// <summary>
-    /// Specifies how commands get root privileges on the hosts. With NonInteractive, commands run with sudo -n. With Password, the sudo
-    /// password is sent to sudo. With None, sudo is not used. With Auto, sudo is used only if the SSH user is not root. Auto sends the sudo
-    /// password if you gave one and sudo requires it, and uses sudo -n in all other cases.
-    /// </summary>
-    [Parameter(DontShow = true), PSDefaultValue(Help = "Auto")]
-    public EtcdSudoMode? SudoMode { get; set; }
-
-    /// <summary>
     /// The jump hosts to connect through, in order, as [user@]host[:port] or objects from New-EtcdSshTarget. The default is ProxyJump in
     /// the SSH configuration.
     /// </summary>
@@ -320,13 +280,6 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? JumpHost { get; set; }
-
-    /// <summary>
-    /// Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the
-    /// lowest priority. A warning appears if a connection uses one of them.
-    /// </summary>
-    [Parameter(DontShow = true)]
-    public SwitchParameter AllowWeakAlgorithms { get; set; }
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => this.Require(Member, () =>
@@ -433,17 +386,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
                 UserName = SshUser ?? Ssh.UserName,
                 Port = SshPort ?? Ssh.Port,
                 IdentityFile = SshParameters.Files(this, IdentityFile) ?? Ssh.IdentityFile,
-                CertificateFile = SshParameters.Files(this, CertificateFile) ?? Ssh.CertificateFile,
-                IdentitiesOnly = SshParameters.Given(this, IdentitiesOnly, nameof(IdentitiesOnly)) ?? Ssh.IdentitiesOnly,
-                IdentityAgent = SshParameters.Agent(this, IdentityAgent) ?? Ssh.IdentityAgent,
                 KnownHostsFile = SshParameters.Files(this, KnownHostsFile) ?? Ssh.KnownHostsFile,
                 HostKeyPolicy = HostKeyPolicy ?? Ssh.HostKeyPolicy,
-                ConnectTimeout = ConnectTimeout ?? Ssh.ConnectTimeout,
-                CommandTimeout = CommandTimeout ?? Ssh.CommandTimeout,
-                SudoMode = SudoMode ?? Ssh.SudoMode,
                 JumpHost = SshParameters.JumpHosts(JumpHost) ?? Ssh.JumpHost,
-                AllowWeakAlgorithms =
-                    SshParameters.Given(this, AllowWeakAlgorithms, nameof(AllowWeakAlgorithms)) ?? Ssh.AllowWeakAlgorithms,
             },
         };
     }
