@@ -16,6 +16,9 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run
 /// Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</para>
+/// <para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum.
+/// With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination
+/// instead of a topology, it rebuilds a cluster from a backup alone. With -CopyName, it creates a copy for a drill.</para>
 /// <para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough
 /// members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember.
 /// The reason is that an old member on that host must never contact the restored cluster.</para>
@@ -82,23 +85,40 @@ namespace EtcdHa.Commands;
 /// </example>
 [Cmdlet(
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
-    DefaultParameterSetName = OfSnapshot)]
+    DefaultParameterSetName = RestoreSnapshot)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 {
-    private const string OfSnapshot = "Snapshot";
-    private const string OfBackup = "Backup";
-    private const string OfMember = "FromMember";
+    // One parameter set for each job and each source of data that the job accepts: -SnapshotPath, -Backup or -FromMember.
+    private const string RestoreSnapshot = nameof(RestoreSnapshot);
+    private const string RestoreBackup = nameof(RestoreBackup);
+    private const string RestoreMember = nameof(RestoreMember);
+    private const string RollbackSnapshot = nameof(RollbackSnapshot);
+    private const string RollbackBackup = nameof(RollbackBackup);
+    private const string RollbackMember = nameof(RollbackMember);
+    private const string SurvivorMember = nameof(SurvivorMember);
+    private const string RebuildSnapshot = nameof(RebuildSnapshot);
+    private const string RebuildBackup = nameof(RebuildBackup);
+    private const string CopySnapshot = nameof(CopySnapshot);
+    private const string CopyBackup = nameof(CopyBackup);
 
     private RestoreRequest? _request;
 
     /// <summary>
     /// The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.
     /// </summary>
-    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfSnapshot)]
-    [Parameter(Position = 0, ParameterSetName = OfBackup)]
-    [Parameter(
-        Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = OfMember)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = RestoreSnapshot)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = RollbackSnapshot)]
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = CopySnapshot)]
+    [Parameter(Position = 0, ParameterSetName = RestoreBackup)]
+    [Parameter(Position = 0, ParameterSetName = RollbackBackup)]
+    [Parameter(Position = 0, ParameterSetName = CopyBackup)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = RestoreMember)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = RollbackMember)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = SurvivorMember)]
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
@@ -106,16 +126,26 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest
     /// revision is restored.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = RestoreSnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = RollbackSnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = RebuildSnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = CopySnapshot)]
+    [ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
 
     /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</summary>
-    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = RestoreBackup)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = RollbackBackup)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = RebuildBackup)]
+    [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = CopyBackup)]
+    [ValidateNotNull]
     public EtcdBackup? Backup { get; set; }
 
     /// <summary>The surviving member whose data is restored on all members.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfMember), ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(MemberCompleter))]
+    [Parameter(Mandatory = true, ParameterSetName = RestoreMember)]
+    [Parameter(Mandatory = true, ParameterSetName = RollbackMember)]
+    [Parameter(Mandatory = true, ParameterSetName = SurvivorMember)]
+    [ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter))]
     public string FromMember { get; set; } = "";
 
     /// <summary>
@@ -130,39 +160,54 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the
     /// staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.
     /// </summary>
-    [Parameter]
+    [Parameter(Mandatory = true, ParameterSetName = RollbackSnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = RollbackBackup)]
+    [Parameter(Mandatory = true, ParameterSetName = RollbackMember)]
     public SwitchParameter Rollback { get; set; }
 
     /// <summary>
     /// Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members
     /// whose hosts are unreachable with -LostMember.
     /// </summary>
-    [Parameter(ParameterSetName = OfMember)]
+    [Parameter(Mandatory = true, ParameterSetName = SurvivorMember)]
     public SwitchParameter SingleMember { get; set; }
 
     /// <summary>
     /// New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member
     /// still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup), Parameter(ParameterSetName = RestoreMember)]
+    [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
+    [Parameter(Mandatory = true, ParameterSetName = CopySnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = CopyBackup)]
+    [ValidateNotNullOrEmpty]
     public string[] Address { get; set; } = [];
 
     /// <summary>
     /// Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control
     /// plane and no backup schedule. The cmdlet does not connect to the original cluster.
     /// </summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup), ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = CopySnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = CopyBackup)]
+    [ValidateNotNullOrEmpty]
     public string? CopyName { get; set; }
 
     /// <summary>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup), ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the current location; with -CopyName, a folder of that name")]
+    [Parameter(Mandatory = true, ParameterSetName = RebuildSnapshot)]
+    [Parameter(Mandatory = true, ParameterSetName = RebuildBackup)]
+    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup)]
+    [Parameter(ParameterSetName = CopySnapshot), Parameter(ParameterSetName = CopyBackup)]
+    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location; with -CopyName, a folder of that name")]
     public string? Destination { get; set; }
 
     /// <summary>
     /// The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup), Parameter(ParameterSetName = RestoreMember)]
+    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup), Parameter(ParameterSetName = RollbackMember)]
+    [Parameter(ParameterSetName = SurvivorMember)]
+    [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
+    [ValidateNotNullOrEmpty]
     public string? CaKeyPath { get; set; }
 
     /// <summary>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</summary>
@@ -174,7 +219,10 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's
     /// --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.
     /// </summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup)]
+    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup)]
+    [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
+    [Parameter(ParameterSetName = CopySnapshot), Parameter(ParameterSetName = CopyBackup)]
     public SwitchParameter SkipHashCheck { get; set; }
 
     /// <summary>
@@ -195,7 +243,9 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks.
     /// Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.
     /// </summary>
-    [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup)]
+    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup)]
+    [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
     public SwitchParameter AllowMissingEncryptionKey { get; set; }
 
     /// <summary>
@@ -230,17 +280,14 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 
     private protected override void Begin() => this.Require(ClusterName, () =>
     {
-        bool isCopy = CopyName is not null;
-        string? conflict = isCopy && Address.Length == 0 ? "-CopyName requires -Address"
-            : isCopy && (Rollback || CaKeyPath is not null) ? "-CopyName cannot be combined with -Rollback or -CaKeyPath"
-            : Address.Length > 0 && (Rollback || SingleMember) ? "-Address cannot be combined with -Rollback or -SingleMember"
-            : Rollback && SingleMember ? "-Rollback cannot be combined with -SingleMember"
-            : Address.Any(pair => pair.StartsWith(FromMember + "=", StringComparison.Ordinal)) ? "-Address cannot move the survivor"
-            : LostMember.Contains(FromMember) ? "the member in -FromMember cannot be in -LostMember"
-            : null;
-        if (conflict is not null)
+        if (Address.Any(pair => pair.StartsWith(FromMember + "=", StringComparison.Ordinal)))
         {
-            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, conflict);
+            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "-Address cannot move the survivor");
+        }
+
+        if (LostMember.Contains(FromMember))
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "the member in -FromMember cannot be in -LostMember");
         }
     });
 
