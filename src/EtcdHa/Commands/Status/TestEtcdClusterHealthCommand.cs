@@ -74,7 +74,7 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed class TestEtcdClusterHealthCommand : MemberCommand
+public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
@@ -265,37 +265,6 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         return watch.FailureOf(row.Member!) is not null || watch.IsQuorumImpossible || !QuorumRule.IsMajority(size - droppedOut, size);
     }
 
-    // Adds a row for each member that has dropped out, and names the members that the operator has not selected.
-    private EtcdEndpointHealth[] WithCoverage(EtcdEndpointHealth[] rows, IPipeline pipeline)
-    {
-        IEnumerable<EtcdEndpointHealth> droppedOut = FailedEarlier.Select(failed => new EtcdEndpointHealth
-        {
-            Endpoint = failed.Member.ClientUrl(failed.Topology),
-            Topology = failed.Topology,
-            Member = failed.Member,
-            StagingPath = failed.StagingPath,
-            Healthy = false,
-            Took = TimeSpan.Zero,
-            Error = $"not checked, because {failed.Command} failed for this member",
-        });
-        EtcdEndpointHealth[] all = [.. rows, .. droppedOut];
-        List<EtcdEndpointHealth> covered = [];
-        foreach (IGrouping<(string?, string), EtcdEndpointHealth> cluster in all.GroupBy(row => (row.StagingPath, $"{row.Topology}")))
-        {
-            string[] selected = [.. cluster.Select(row => row.Member!.Name)];
-            string covers = string.Join(", ", cluster.Intersect(rows).Select(row => row.Member));
-            string[] others = [.. cluster.First().Topology!.Members.Select(member => member.Name).Except(selected)];
-            if (others.Length > 0)
-            {
-                pipeline.WriteWarning($"The result covers only {covers}. Not selected: {string.Join(", ", others)}.");
-            }
-
-            covered.AddRange(cluster.Select(row => row with { UncheckedMembers = others }));
-        }
-
-        return [.. covered];
-    }
-
     // This cmdlet is the last step of the guide, and the first that sees a new cluster with a quorum.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
@@ -390,32 +359,5 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             PercentComplete = (int)Math.Min(100, 100 * (waited / Timeout)),
             SecondsRemaining = Math.Max(0, (int)(Timeout - waited).TotalSeconds),
         });
-    }
-
-    private async Task<EtcdClientCredentials> CredentialsAsync(MemberWork work, ClusterHosts hosts, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return ClientCertificateFiles.Read(
-                work.StagingPath, work.Topology, work.Member, Client, _files.Ca, _files.Certificate, _files.Key);
-        }
-        catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
-        {
-            string? only = Client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
-            if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken, only) is { } found)
-            {
-                return found;
-            }
-
-            throw;
-        }
-    }
-
-    // Import-EtcdCluster stages the members' certificates but not their keys, so the client key must be read from a host.
-    private bool IsOnHosts(MemberWork work)
-    {
-        var folder = new StagingFolder(work.StagingPath);
-        return _files == default && folder.Files.Exists(folder.CaCertificatePath)
-            && (Client == EtcdClientIdentity.Healthcheck || folder.KeysWereRemoved(work.Member));
     }
 }
