@@ -3,12 +3,13 @@ using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Commands;
 
-public sealed partial class TestEtcdClusterHealthCommand
+/// <summary>Keeps a health check of some members from looking like a check of the whole cluster.</summary>
+internal static class HealthCoverage
 {
-    // Adds a row for each member that has dropped out, and names the members that the operator has not selected.
-    private EtcdEndpointHealth[] WithCoverage(EtcdEndpointHealth[] rows, IPipeline pipeline)
+    /// <summary>Adds a row for each member that has dropped out, and names the members that the operator has not selected.</summary>
+    public static EtcdEndpointHealth[] Complete(EtcdEndpointHealth[] rows, IEnumerable<EtcdFailedMember> failedEarlier, IPipeline pipeline)
     {
-        IEnumerable<EtcdEndpointHealth> droppedOut = FailedEarlier.Select(failed => new EtcdEndpointHealth
+        IEnumerable<EtcdEndpointHealth> droppedOut = failedEarlier.Select(failed => new EtcdEndpointHealth
         {
             Endpoint = failed.Member.ClientUrl(failed.Topology),
             Topology = failed.Topology,

@@ -7,18 +7,18 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-public sealed partial class TestEtcdClusterHealthCommand
+/// <summary>Finds the client certificate for a health check: in the given files, in the staging folder, or on a host.</summary>
+internal sealed class HealthCredentials(EtcdClientIdentity client, string? caPath, string? certificatePath, string? keyPath)
 {
-    private async Task<EtcdClientCredentials> CredentialsAsync(MemberWork work, ClusterHosts hosts, CancellationToken cancellationToken)
+    public async Task<EtcdClientCredentials> ReadAsync(MemberWork work, ClusterHosts hosts, CancellationToken cancellationToken)
     {
         try
         {
-            return ClientCertificateFiles.Read(
-                work.StagingPath, work.Topology, work.Member, Client, _files.Ca, _files.Certificate, _files.Key);
+            return ClientCertificateFiles.Read(work.StagingPath, work.Topology, work.Member, client, caPath, certificatePath, keyPath);
         }
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
-            string? only = Client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
+            string? only = client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
             if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken, only) is { } found)
             {
                 return found;
@@ -32,7 +32,8 @@ public sealed partial class TestEtcdClusterHealthCommand
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);
-        return _files == default && folder.Files.Exists(folder.CaCertificatePath)
-            && (Client == EtcdClientIdentity.Healthcheck || folder.KeysWereRemoved(work.Member));
+        bool namesFiles = caPath is not null || certificatePath is not null || keyPath is not null;
+        return !namesFiles && folder.Files.Exists(folder.CaCertificatePath)
+            && (client == EtcdClientIdentity.Healthcheck || folder.KeysWereRemoved(work.Member));
     }
 }

@@ -74,14 +74,14 @@ namespace EtcdHa.Commands;
 [Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
-public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
+public sealed class TestEtcdClusterHealthCommand : MemberCommand
 {
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
     private const int ActivityId = 2379;
     private const string Activity = "Waiting for a healthy etcd cluster";
 
-    private (string? Ca, string? Certificate, string? Key) _files;
+    private HealthCredentials _credentials = new(EtcdClientIdentity.Healthcheck, null, null, null);
     private bool _waits;
     private SshConnectionLease? _connections;
 
@@ -184,7 +184,7 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
             }
 
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
-            _files = (Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
+            _credentials = new(Client, Absolute(CaPath), Absolute(CertificatePath), Absolute(KeyPath));
         });
     }
 
@@ -220,7 +220,7 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
         {
             foreach (MemberWork work in members.DistinctBy(w => w.StagingPath))
             {
-                credentials[work.StagingPath] = await CredentialsAsync(work, hosts[work.Topology], cancellationToken);
+                credentials[work.StagingPath] = await _credentials.ReadAsync(work, hosts[work.Topology], cancellationToken);
             }
 
             IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
@@ -231,7 +231,7 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
                 TimeProvider.System,
                 cancellationToken);
             RecordFirstBuilds(rows, pipeline);
-            Report(WithCoverage(Explained([.. rows]), pipeline), watches, pipeline);
+            Report(HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline), watches, pipeline);
         }
         finally
         {
@@ -246,10 +246,12 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
 
         HealthProbe ProbeOf(EtcdTopology topology) => ThroughSsh || topology.ThroughSsh || From is not null ? tunneled : direct;
 
-        async Task<EtcdEndpointHealth> CheckAsync(MemberWork work) => await ProbeOf(work.Topology).CheckAsync(
-            work.Topology, work.Member, new(credentials[work.StagingPath], CommandTimeout), cancellationToken)
-            with
-        { StagingPath = work.StagingPath };
+        async Task<EtcdEndpointHealth> CheckAsync(MemberWork work)
+        {
+            EtcdEndpointHealth row = await ProbeOf(work.Topology).CheckAsync(
+                work.Topology, work.Member, new(credentials[work.StagingPath], CommandTimeout), cancellationToken);
+            return row with { StagingPath = work.StagingPath };
+        }
 
         async Task WatchAsync(IReadOnlyList<EtcdEndpointHealth> now, TimeSpan waited)
         {
@@ -322,7 +324,10 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
         }
 
         WriteFinalResult(pipeline, rows.All(row => row.Healthy));
-        pipeline.WriteObjects(Quiet ? [] : rows);
+        if (!Quiet)
+        {
+            pipeline.WriteObjects(rows);
+        }
 
         // The cause of a failed start is reported even with -Quiet, because $false alone would not help the operator.
         var errors = new HostErrors(pipeline);
@@ -336,7 +341,8 @@ public sealed partial class TestEtcdClusterHealthCommand : MemberCommand
             }
         }
 
-        if (Quiet || !_waits || isExplained || rows.All(row => row.Healthy))
+        bool hasWaitFailed = _waits && rows.Any(row => !row.Healthy);
+        if (!hasWaitFailed || Quiet || isExplained)
         {
             return;
         }
