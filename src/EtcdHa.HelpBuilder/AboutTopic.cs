@@ -18,7 +18,11 @@ internal sealed class AboutTopic
     private readonly DocPage _page;
     private readonly DocSet _docs;
 
-    private AboutTopic(DocPage page, DocSet docs) => (_page, _docs) = (page, docs);
+    private AboutTopic(DocPage page, DocSet docs)
+    {
+        _page = page;
+        _docs = docs;
+    }
 
     /// <exception cref="InvalidDataException">The page does not start with a title and a summary.</exception>
     public static string Write(DocPage page, DocSet docs) => string.Join('\n', new AboutTopic(page, docs).Lines()) + '\n';
@@ -157,9 +161,12 @@ internal sealed class AboutTopic
     // A terminal has no clickable links, so add a website's URL, or the name under which Get-Help finds a page.
     private string LinkText(string text, string url)
     {
-        string target = url.Contains("://", StringComparison.Ordinal) ? url
-            : url.StartsWith('#') ? text
-            : _docs.HelpName(_page.Resolve(url));
+        if (url.StartsWith('#'))
+        {
+            return text;
+        }
+
+        string target = url.Contains("://", StringComparison.Ordinal) ? url : _docs.HelpName(_page.Resolve(url));
         return text.Contains(target, StringComparison.Ordinal) ? text : $"{text} ({target})";
     }
 }

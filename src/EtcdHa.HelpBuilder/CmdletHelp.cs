@@ -98,18 +98,20 @@ internal sealed class CmdletHelp
     private Parameter Describe(CommandParameterInfo parameter)
     {
         PropertyInfo? property = Property(parameter.Name);
-        string[] pipeline =
-        [
-            .. parameter.ValueFromPipeline ? ["ByValue"] : Array.Empty<string>(),
-            .. parameter.ValueFromPipelineByPropertyName ? ["ByPropertyName"] : Array.Empty<string>(),
-        ];
+        string pipelineInput = (parameter.ValueFromPipeline, parameter.ValueFromPipelineByPropertyName) switch
+        {
+            (true, true) => "True (ByValue, ByPropertyName)",
+            (true, false) => "True (ByValue)",
+            (false, true) => "True (ByPropertyName)",
+            (false, false) => "False",
+        };
         return new Parameter(
             parameter.Name,
             Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType,
             property is null ? EngineParameters[parameter.Name] : XmlComments.Summary(_comments.Of(property)),
             parameter.IsMandatory,
             parameter.Position,
-            pipeline.Length == 0 ? "False" : $"True ({string.Join(", ", pipeline)})",
+            pipelineInput,
             [.. parameter.Aliases],
             property?.GetCustomAttribute<SupportsWildcardsAttribute>() is not null,
             property is null ? "False" : DefaultValue(property));

@@ -92,9 +92,16 @@ internal sealed partial class CmdletPages(IReadOnlyList<CmdletHelp> cmdlets, Doc
 
         string TypeItem(CmdletHelp.TypeText type) => $"`{type.Name}`{(type.Description.Length > 0 ? ": " : "")}{Prose(type.Description)}";
 
-        string LinkItem(CmdletHelp.Link link) => link.Address.Length > 0 ? $"[{link.Text}]({link.Address})"
-            : docs.Topics.FirstOrDefault(page => page.Topic == link.Text) is { } page ? $"[{page.Title}]({Url(page)})"
-            : Prose(link.Text);
+        string LinkItem(CmdletHelp.Link link)
+        {
+            if (link.Address.Length > 0)
+            {
+                return $"[{link.Text}]({link.Address})";
+            }
+
+            DocPage? page = docs.Topics.FirstOrDefault(topic => topic.Topic == link.Text);
+            return page is null ? Prose(link.Text) : $"[{page.Title}]({Url(page)})";
+        }
 
         string Prose(string text) => HelpName().Replace(DocPage.Escape(text), name =>
             name.Value != cmdlet.Name && _links.TryGetValue(name.Value, out string? url) ? $"[{name.Value}]({url})" : name.Value);

@@ -67,12 +67,25 @@ internal static class TopologyPage
 
     private static string Values(JsonElement field)
     {
-        string values = field.TryGetProperty("enum", out JsonElement all) ? $" One of {string.Join(", ", all.EnumerateArray())}."
-            : field.TryGetProperty("const", out JsonElement only) ? $" Always {only}."
-            : field.TryGetProperty("type", out JsonElement type) && type.GetRawText() == "\"array\"" ? " A list."
-            : "";
+        string values = AllowedValues(field);
         return field.TryGetProperty("default", out JsonElement usual) && usual.ValueKind != JsonValueKind.Array
             ? $"{values} Default: {usual.GetRawText().Trim('"')}."
             : values;
+    }
+
+    private static string AllowedValues(JsonElement field)
+    {
+        if (field.TryGetProperty("enum", out JsonElement all))
+        {
+            return $" One of {string.Join(", ", all.EnumerateArray())}.";
+        }
+
+        if (field.TryGetProperty("const", out JsonElement only))
+        {
+            return $" Always {only}.";
+        }
+
+        bool isList = field.TryGetProperty("type", out JsonElement type) && type.GetRawText() == "\"array\"";
+        return isList ? " A list." : "";
     }
 }

@@ -69,7 +69,8 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         {
             lock (parent._lock)
             {
-                if (!_ended && (_last is not { } last || parent.Clock.GetElapsedTime(last) >= Pause))
+                bool isDue = _last is not { } last || parent.Clock.GetElapsedTime(last) >= Pause;
+                if (!_ended && isDue)
                 {
                     _last = parent.Clock.GetTimestamp();
                     Write(value, ProgressRecordType.Processing);

@@ -34,7 +34,7 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
                 _turn++;
                 if (_turn < hosts)
                 {
-                    _waiting[_turn].ForEach(pipeline.WriteObject);
+                    pipeline.WriteObjects(_waiting[_turn]);
                     _waiting[_turn].Clear();
                 }
             }

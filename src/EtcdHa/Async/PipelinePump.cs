@@ -134,7 +134,9 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
             {
                 _lastWaitReport = Stopwatch.GetTimestamp();
                 string status = $"Running for {(int)Stopwatch.GetElapsedTime(_start).TotalSeconds} s";
-                cmdlet.WriteProgress(_openActivities[WaitActivityId] = new(WaitActivityId, cmdlet.MyInvocation.MyCommand.Name, status));
+                var record = new ProgressRecord(WaitActivityId, cmdlet.MyInvocation.MyCommand.Name, status);
+                _openActivities[WaitActivityId] = record;
+                cmdlet.WriteProgress(record);
             }
         }
         while (!_calls.TryTake(out call, (int)QuietTime.TotalMilliseconds / 2, stop));

@@ -13,11 +13,19 @@ public sealed class CsvCellAttribute : ArgumentTransformationAttribute
 
     /// <summary>Returns null for a blank cell, a string for one value, and an array for several. Other input is unchanged.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
-        => inputData.Unwrapped() is not string text ? inputData
-            : Regex.Split(text, OfPairs ? @";(?=\s*-*[\w.-]+=)" : ";").Select(v => v.Trim()).Where(v => v.Length > 0).ToArray() switch
-            {
-                [] => null,
-                [var only] => only,
-                var several => several,
-            };
+    {
+        if (inputData.Unwrapped() is not string text)
+        {
+            return inputData;
+        }
+
+        string separator = OfPairs ? @";(?=\s*-*[\w.-]+=)" : ";";
+        string[] values = [.. Regex.Split(text, separator).Select(value => value.Trim()).Where(value => value.Length > 0)];
+        return values switch
+        {
+            [] => null,
+            [var only] => only,
+            _ => values,
+        };
+    }
 }

@@ -16,10 +16,14 @@ public sealed class DurationAttribute(int minimumSeconds = int.MinValue, int max
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         object? converted = base.Transform(engineIntrinsics, inputData);
-        (TimeSpan minimum, TimeSpan maximum) = (TimeSpan.FromSeconds(minimumSeconds), TimeSpan.FromSeconds(maximumSeconds));
-        return converted.Unwrapped() is TimeSpan time && (time < minimum || time > maximum)
-            ? throw new ArgumentTransformationMetadataException(
-                $"The duration must be between {GoDuration.Format(minimum)} and {GoDuration.Format(maximum)}.")
-            : converted;
+        TimeSpan minimum = TimeSpan.FromSeconds(minimumSeconds);
+        TimeSpan maximum = TimeSpan.FromSeconds(maximumSeconds);
+        if (converted.Unwrapped() is TimeSpan time && (time < minimum || time > maximum))
+        {
+            throw new ArgumentTransformationMetadataException(
+                $"The duration must be between {GoDuration.Format(minimum)} and {GoDuration.Format(maximum)}.");
+        }
+
+        return converted;
     }
 }

@@ -12,13 +12,12 @@ namespace EtcdHa.Completion;
 public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>Converts each string and each hashtable entry to an etcd argument. Other input is left for PowerShell to convert.</summary>
-    public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
+    public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) => inputData.Unwrapped() switch
     {
-        object? value = inputData.Unwrapped();
-        return value is IEnumerable list and not (string or IDictionary) ? list.Cast<object?>().SelectMany(Arguments).ToArray()
-            : value is null ? null
-            : Arguments(value).ToArray();
-    }
+        null => null,
+        IEnumerable list and not (string or IDictionary) => list.Cast<object?>().SelectMany(Arguments).ToArray(),
+        var single => Arguments(single).ToArray(),
+    };
 
     private static IEnumerable<object?> Arguments(object? item) => item.Unwrapped() switch
     {

@@ -10,7 +10,12 @@ public sealed class IdentityFileCompleter : ValueCompleter
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
     {
         string folder = Path.Combine(SshEnvironment.Current().HomeDirectory, ".ssh");
-        return !Directory.Exists(folder) ? [] : Directory.EnumerateFiles(folder, "*.pub")
+        if (!Directory.Exists(folder))
+        {
+            return [];
+        }
+
+        return Directory.EnumerateFiles(folder, "*.pub")
             .Select(file => file[..^".pub".Length])
             .Where(File.Exists)
             .Order(StringComparer.Ordinal)

@@ -11,8 +11,10 @@ namespace EtcdHa.Completion;
 public sealed class ImageTagCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
-        => EtcdAdvisories.Recommended.OrderDescending().Select(version => ($"{version}-0", "has no known advisory"))
-            .Concat((Releases.Given(bound) is { } given ? [given] : KubernetesReleases.All.Reverse())
-                .SelectMany(release => release.EtcdTags.Reverse()
-                    .Select(tag => (tag.Tag, $"kubeadm's default since Kubernetes {release}.{tag.FromPatch}"))));
+    {
+        IEnumerable<KubernetesRelease> releases = Releases.Given(bound) is { } given ? [given] : KubernetesReleases.All.Reverse();
+        IEnumerable<(string, string)> defaults = releases.SelectMany(release => release.EtcdTags.Reverse()
+            .Select(tag => (tag.Tag, $"kubeadm's default since Kubernetes {release}.{tag.FromPatch}")));
+        return EtcdAdvisories.Recommended.OrderDescending().Select(version => ($"{version}-0", "has no known advisory")).Concat(defaults);
+    }
 }

@@ -19,10 +19,17 @@ public sealed class KeyAlgorithmTransformationAttribute : ArgumentTransformation
             return inputData;
         }
 
-        return KeyAlgorithmNames.Find(text.ToUpperInvariant())
-            ?? (Enum.TryParse(text, ignoreCase: true, out EtcdKeyAlgorithm algorithm) && Enum.IsDefined(algorithm)
-                ? algorithm
-                : throw new ArgumentTransformationMetadataException(
-                    $"'{text}' is not a key algorithm. Write one of {string.Join(", ", KeyAlgorithmNames.All)}."));
+        if (KeyAlgorithmNames.Find(text.ToUpperInvariant()) is { } byKubeadmName)
+        {
+            return byKubeadmName;
+        }
+
+        if (Enum.TryParse(text, ignoreCase: true, out EtcdKeyAlgorithm byEnumName) && Enum.IsDefined(byEnumName))
+        {
+            return byEnumName;
+        }
+
+        throw new ArgumentTransformationMetadataException(
+            $"'{text}' is not a key algorithm. Write one of {string.Join(", ", KeyAlgorithmNames.All)}.");
     }
 }

@@ -10,7 +10,12 @@ public class SshHostCompleter : ValueCompleter
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
     {
         string file = Path.Combine(SshEnvironment.Current().HomeDirectory, ".ssh", "config");
-        return !File.Exists(file) ? [] : File.ReadLines(file)
+        if (!File.Exists(file))
+        {
+            return [];
+        }
+
+        return File.ReadLines(file)
             .Select(line => line.Split((char[])[' ', '\t', '=', '"'], StringSplitOptions.RemoveEmptyEntries))
             .Where(words => words is [var keyword, ..] && keyword.Equals("Host", StringComparison.OrdinalIgnoreCase))
             .SelectMany(words => words.Skip(1))

@@ -25,16 +25,19 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
         // New-EtcdSshTarget validates the settings. It requires a host name, so pass a placeholder.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
-        (string Name, object? Value)[] own =
+        (string Name, object? Value)[] perHost =
         [
             ("HostName", given.Keys.Cast<object>().FirstOrDefault(key => "HostName".Equals($"{key}", StringComparison.OrdinalIgnoreCase))),
             ("Credential", target.Password), ("SudoPassword", target.SudoPassword), ("KeyPassphrase", target.KeyPassphrase),
             ("ConfigFile", target.ConfigFile), ("HostKeyFingerprint", target.HostKeyFingerprint),
         ];
-        return own.FirstOrDefault(o => o.Value is not null) is { Name: { } name }
-            ? throw new ArgumentTransformationMetadataException(
+        if (perHost.FirstOrDefault(setting => setting.Value is not null) is { Name: { } name })
+        {
+            throw new ArgumentTransformationMetadataException(
                 $"{name} cannot be set for a whole topology. Set it in a member's SshTarget. For a password or passphrase, you can "
-                + "instead pass the value to each cmdlet that connects to the hosts.")
-            : new EtcdSshSettings(target);
+                + "instead pass the value to each cmdlet that connects to the hosts.");
+        }
+
+        return new EtcdSshSettings(target);
     }
 }

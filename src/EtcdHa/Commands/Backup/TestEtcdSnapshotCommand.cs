@@ -157,10 +157,13 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             {
                 EtcdMember member = HostOf(view);
                 await cluster.GuardAsync(new(ClusterOperation.Auxiliary, [member]), null, cancellationToken);
-                return await pipeline.ShouldProcessAsync(
-                        $"{member} ({cluster.Hosts.NameOf(member)})", $"Start a temporary etcd from {snapshot.Path}")
-                    ? await SnapshotVerifier.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken)
-                    : null;
+                string host = $"{member} ({cluster.Hosts.NameOf(member)})";
+                if (!await pipeline.ShouldProcessAsync(host, $"Start a temporary etcd from {snapshot.Path}"))
+                {
+                    return null;
+                }
+
+                return await SnapshotVerifier.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken);
             }
 
             await TestAsync(pipeline, Compare, Boot ? StartAsync : null, cancellationToken);
@@ -190,7 +193,11 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
                 isVerified = snapshot is { Integrity: EtcdSnapshotIntegrity.Verified, HashCheck: not EtcdSnapshotHashCheck.Mismatch }
                     && (boot is null || snapshot.Boot is { HasSameData: true });
-                pipeline.WriteObjects(Quiet ? [] : [snapshot]);
+                if (!Quiet)
+                {
+                    pipeline.WriteObject(snapshot);
+                }
+
                 if (Explain(snapshot.HashCheck) is { } explained)
                 {
                     pipeline.WriteWarning($"{path}: {explained}");
@@ -204,9 +211,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     private EtcdMember HostOf(ClusterView view)
     {
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
-        string? calm = view.Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
+        string? healthy = view.Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .MinBy(m => m.IsLeader)?.Member?.Name;
-        return members.FirstOrDefault(m => m.Name.Equals(Member ?? calm, StringComparison.OrdinalIgnoreCase)) ?? members[0];
+        return members.FirstOrDefault(m => m.Name.Equals(Member ?? healthy, StringComparison.OrdinalIgnoreCase)) ?? members[0];
     }
 
     private static string? Explain(EtcdSnapshotHashCheck verification) => verification switch

@@ -95,7 +95,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
             pipeline.WriteWarning(ControlPlaneRules.NotListed);
         }
 
-        int seen = 0;
+        int inspected = 0;
         await HostFanOut.RunAsync(
             pipeline,
             Activity,
@@ -119,7 +119,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
                     };
                 }
 
-                Interlocked.Increment(ref seen);
+                Interlocked.Increment(ref inspected);
             },
             cancellationToken);
         EtcdCertificateStatus[] rows =
@@ -128,8 +128,12 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
                 .OrderBy(row => row.NotAfter).ThenBy(row => row.Member?.Name, StringComparer.Ordinal)
                 .ThenBy(row => row.Path, StringComparer.Ordinal),
         ];
-        pipeline.WriteObjects(Quiet ? [] : rows);
-        cluster.HasPassed = rows.Length == 0 && seen == places.Length;
+        if (!Quiet)
+        {
+            pipeline.WriteObjects(rows);
+        }
+
+        cluster.HasPassed = rows.Length == 0 && inspected == places.Length;
     }
 
     private Place[] Places(ClusterWork cluster, CertificateReview review, Action<EtcdCertificateStatus> found)
@@ -148,7 +152,11 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
         [
             new(staging, _ =>
             {
-                StagingContent.Certificates(row, cluster.Members, review).ToList().ForEach(found);
+                foreach (EtcdCertificateStatus certificate in StagingContent.Certificates(row, cluster.Members, review).ToList())
+                {
+                    found(certificate);
+                }
+
                 return Task.CompletedTask;
             }),
             .. cluster.Members.Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(

@@ -101,7 +101,10 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             {
                 var signed = new SignedCertificates(staging, topology, file, now);
                 imported.AddRange(signed.Import([.. works.Select(w => w.Member)], Force));
-                signed.Warnings.ToList().ForEach(pipeline.WriteWarning);
+                foreach (string warning in signed.Warnings)
+                {
+                    pipeline.WriteWarning(warning);
+                }
             });
         }
 

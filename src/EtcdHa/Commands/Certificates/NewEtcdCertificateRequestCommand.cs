@@ -40,13 +40,16 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         CertificateReplacement replacement = Reissue ? CertificateReplacement.Invalid : CertificateReplacement.None;
-        Task<IReadOnlyList<EtcdCertificateRequest>> MakeAsync(MemberWork work)
+        Task<IReadOnlyList<EtcdCertificateRequest>> CreateAsync(MemberWork work)
             => new StagingFolder(work.StagingPath).Requests(work.Topology, work.Member).EnsureAsync(replacement, cancellationToken);
-        foreach ((MemberWork work, Task<IReadOnlyList<EtcdCertificateRequest>> making) in members.Select(w => (w, MakeAsync(w))).ToArray())
+
+        // Start all members first, so that their keys are generated in parallel.
+        Task<IReadOnlyList<EtcdCertificateRequest>>[] started = [.. members.Select(CreateAsync)];
+        foreach ((MemberWork work, Task<IReadOnlyList<EtcdCertificateRequest>> requests) in members.Zip(started))
         {
             await pipeline.AttemptAsync(work.Member, async () =>
             {
-                foreach (EtcdCertificateRequest request in await making)
+                foreach (EtcdCertificateRequest request in await requests)
                 {
                     pipeline.WriteVerbose($"{work.Member}: {request.Path}: {request.Status}");
                     pipeline.WriteObject(request);

@@ -58,8 +58,11 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
             }
 
             CertificateReplacement replacement = Reissue ? CertificateReplacement.Invalid : CertificateReplacement.None;
-            foreach ((MemberWork work, Task<EtcdCertificateSet> set) in folder
-                .Select(w => (w, staging.Certificates(w.Topology, w.Member, now).EnsureAsync(replacement, cancellationToken))).ToArray())
+
+            // Start all members first, so that their keys are generated in parallel.
+            Task<EtcdCertificateSet>[] started =
+                [.. folder.Select(w => staging.Certificates(w.Topology, w.Member, now).EnsureAsync(replacement, cancellationToken))];
+            foreach ((MemberWork work, Task<EtcdCertificateSet> set) in folder.Zip(started))
             {
                 try
                 {

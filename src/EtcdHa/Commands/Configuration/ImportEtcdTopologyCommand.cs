@@ -49,7 +49,13 @@ public sealed class ImportEtcdTopologyCommand : PSCmdlet
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            this.Attempt(path, () => FilePaths.Existing(this, path, literal).ToList().ForEach(Import));
+            this.Attempt(path, () =>
+            {
+                foreach (string file in FilePaths.Existing(this, path, literal))
+                {
+                    Import(file);
+                }
+            });
         }
     }
 

@@ -286,8 +286,12 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     {
         foreach (EtcdMember member in Member)
         {
-            _members.Add(MemberRowsAttribute.RefusalOf(member) is not { } refusal ? member
-                : throw (refusal as EtcdHaException ?? new EtcdTopologyException(EtcdError.MemberRowInvalid, refusal.Message)));
+            if (MemberRowsAttribute.RefusalOf(member) is { } refusal)
+            {
+                throw refusal as EtcdHaException ?? new EtcdTopologyException(EtcdError.MemberRowInvalid, refusal.Message);
+            }
+
+            _members.Add(member);
         }
     });
 
@@ -299,7 +303,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             ValidatedTopology validated = TopologyRules.Validate(Image is null ? Topology() : EtcdImage.With(Topology(), Image));
 
             // Writing the manifests shows whether the patches can be applied.
-            validated.Topology.Members.ToList().ForEach(member => EtcdManifest.Write(validated.Topology, member));
+            foreach (EtcdMember member in validated.Topology.Members)
+            {
+                EtcdManifest.Write(validated.Topology, member);
+            }
+
             foreach (string warning in validated.Warnings)
             {
                 WriteWarning(warning);
@@ -325,9 +333,13 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
         string path = FilePaths.Existing(this, directory, literal: true)[0];
         try
         {
-            return PatchFields.FromFiles(Directory.GetFiles(path), File.ReadAllText).ToArray() is [_, ..] patches ? patches
-                : throw new EtcdTopologyException(
-                    EtcdError.PatchInvalid, path, "the folder has no file such as etcd.yaml or etcd+json.yaml");
+            EtcdPatch[] patches = [.. PatchFields.FromFiles(Directory.GetFiles(path), File.ReadAllText)];
+            if (patches.Length == 0)
+            {
+                throw new EtcdTopologyException(EtcdError.PatchInvalid, path, "the folder has no file such as etcd.yaml or etcd+json.yaml");
+            }
+
+            return patches;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

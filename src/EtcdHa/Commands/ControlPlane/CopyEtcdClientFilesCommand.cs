@@ -107,10 +107,14 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     }
 
     // Only the etcd hosts can show whether the staged CA is still the CA that the cluster uses.
-    private protected override Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa }
-            ? Task.CompletedTask
-            : cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
+    private protected override async Task GuardHostsAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        bool isNewCluster = cluster.Topology is { ClusterId: null, ManagedBy: EtcdManager.EtcdHa };
+        if (!isNewCluster)
+        {
+            await cluster.GuardAsync(new(ClusterOperation.ConfigureClients, []), run: null, cancellationToken);
+        }
+    }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new ClientFilesProcedure(context, members[0], SshTarget, DirectoryOf(context.Topology)) { ReplacesCa = ReplaceCa };

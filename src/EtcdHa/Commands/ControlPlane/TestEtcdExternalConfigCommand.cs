@@ -102,7 +102,11 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 }
 
                 rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Members.Contains(r.EndpointMember))];
-                Interlocked.Add(ref validHosts, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
+                if (rows.All(r => r.State == EtcdExternalState.Ok))
+                {
+                    Interlocked.Increment(ref validHosts);
+                }
+
                 if (!Quiet)
                 {
                     output.WriteAll(rows);

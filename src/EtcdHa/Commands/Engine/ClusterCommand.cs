@@ -12,14 +12,15 @@ namespace EtcdHa.Commands;
 
 /// <summary>
 /// The base class of cmdlets that work on whole clusters over SSH. Clusters and their hosts are processed in parallel, so
-/// <c>RunAsync</c> must not keep the state of a cluster in a field.
+/// <c>RunAsync</c> must not keep the state of a cluster in a field. The cmdlets in a pipeline share one connection per host, which closes
+/// when the pipeline ends.
 /// </summary>
 public abstract class ClusterCommand : MemberCommand
 {
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
     private FleetOptions? _options;
-    private int _notPassed;
+    private int _failedTests;
 
     /// <summary>
     /// The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file
@@ -68,8 +69,9 @@ public abstract class ClusterCommand : MemberCommand
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
 
-    /// <summary>The SSH connections that the cmdlets of the pipeline share.</summary>
-    private protected SshConnectionLease Connections => _connections!;
+    private SshConnectionLease Connections => _connections ?? throw new InvalidOperationException("The cmdlet has not begun.");
+
+    private FleetOptions Options => _options ?? throw new InvalidOperationException("The cmdlet's input has not ended.");
 
     private protected abstract string Activity { get; }
 
@@ -115,13 +117,16 @@ public abstract class ClusterCommand : MemberCommand
     /// <summary>The request that <see cref="Core.Engine.ClusterGuard"/> checks; null if the cmdlet changes nothing.</summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
-    private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => ChangeOf(cluster.Members) is { } request
-            ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
-            : Task.CompletedTask;
+    private protected virtual async Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        if (ChangeOf(cluster.Members) is { } request)
+        {
+            await cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken);
+        }
+    }
 
     private protected string ConnectionMessage(ResolvedSshTarget target) =>
-        _connections!.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
+        Connections.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
 
     private protected sealed override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
@@ -133,9 +138,9 @@ public abstract class ClusterCommand : MemberCommand
                let topology = chosen.Key.Topology
                select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains).Union(chosen)], chosen.Key.StagingPath),
         ];
-        var fleet = new Fleet(pipeline, Activity, _options!, Connections, Targets);
+        var fleet = new Fleet(pipeline, Activity, Options, Connections, Targets);
         int incomplete = await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken);
-        WriteFinalResult(pipeline, incomplete + _notPassed == 0);
+        WriteFinalResult(pipeline, incomplete + _failedTests == 0);
     }
 
     private async Task ProcessClusterAsync(
@@ -145,7 +150,10 @@ public abstract class ClusterCommand : MemberCommand
             cluster.Topology, cluster.Members, cluster.StagingPath, ThrottleLimit, Activity, pipeline, connector, Targets);
         await GuardAsync(work, cancellationToken);
         await work.FinishAsync(RunAsync(work, cancellationToken), cancellationToken);
-        Interlocked.Add(ref _notPassed, work.HasPassed ? 0 : 1);
+        if (!work.HasPassed)
+        {
+            Interlocked.Increment(ref _failedTests);
+        }
     }
 
     /// <summary>

@@ -199,7 +199,13 @@ internal sealed class ClusterWork(
     /// Waits until this cluster may be changed, if the pipeline has several clusters. <see cref="ConfirmAsync"/> also waits, so only a
     /// change that needs no confirmation must call this method.
     /// </summary>
-    public Task BeginChangesAsync() => (pipeline as ClusterPipeline)?.BeginChangesAsync() ?? Task.CompletedTask;
+    public async Task BeginChangesAsync()
+    {
+        if (pipeline is ClusterPipeline shared)
+        {
+            await shared.BeginChangesAsync();
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -214,8 +220,15 @@ internal sealed class ClusterWork(
         _parent.Complete();
         try
         {
-            await (_etcd?.DisposeAsync() ?? ValueTask.CompletedTask);
-            await (_guardEtcd?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (_etcd is not null)
+            {
+                await _etcd.DisposeAsync();
+            }
+
+            if (_guardEtcd is not null)
+            {
+                await _guardEtcd.DisposeAsync();
+            }
         }
         finally
         {
@@ -260,7 +273,8 @@ internal sealed class ClusterWork(
         {
             if (!_progress.TryGetValue(member.Name, out child))
             {
-                child = _progress[member.Name] = _parent.Start(member.Name);
+                child = _parent.Start(member.Name);
+                _progress[member.Name] = child;
             }
         }
 

@@ -96,7 +96,7 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
     /// <summary>The members that have dropped out of the pipeline before this cmdlet.</summary>
     private protected IReadOnlyList<EtcdFailedMember> FailedEarlier { get; private set; } = [];
 
-    private protected RunIdentity ThisRun => _run!;
+    private protected RunIdentity ThisRun => _run ?? throw new InvalidOperationException("The cmdlet has received no input.");
 
     /// <summary>The target that -WhatIf and -Confirm show.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
@@ -174,7 +174,11 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
     {
         _run ??= MyInvocation.ToRun();
         TopologyTransformationAttribute.RequireValid(Topology);
-        _failedEarlier.AddRange(_namesMembers ? [] : FailedMembers ?? []);
+        if (!_namesMembers && FailedMembers is not null)
+        {
+            _failedEarlier.AddRange(FailedMembers);
+        }
+
         Collect();
         Topology ??= DefaultTopology();
         string staging = FilePaths.New(this, StagingPath ?? DefaultStagingOf(Topology));
@@ -194,10 +198,17 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
     private EtcdTopology DefaultTopology()
     {
         string path = FilePaths.New(this, DefaultTopologyName);
-        return !MyInvocation.ExpectingInput && File.Exists(path)
-            ? TopologyTransformationAttribute.Read(path, WriteWarning)
-            : throw new EtcdTopologyException(
-                EtcdError.TopologyMissing, MyInvocation.ExpectingInput ? "the piped object has none" : $"{path} does not exist");
+        if (MyInvocation.ExpectingInput)
+        {
+            throw new EtcdTopologyException(EtcdError.TopologyMissing, "the piped object has none");
+        }
+
+        if (!File.Exists(path))
+        {
+            throw new EtcdTopologyException(EtcdError.TopologyMissing, $"{path} does not exist");
+        }
+
+        return TopologyTransformationAttribute.Read(path, WriteWarning);
     }
 
     private void Confirm(MemberWork work)
@@ -295,9 +306,12 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
 
         var patterns = Member.Select(m => (Text: m, Pattern: new WildcardPattern(m, WildcardOptions.IgnoreCase))).ToArray();
         string? missing = patterns.FirstOrDefault(p => !topology.Members.Any(m => p.Pattern.IsMatch(m.Name))).Text;
-        return missing is null
-            ? topology.Members.Where(m => patterns.Any(p => p.Pattern.IsMatch(m.Name)))
-            : throw new EtcdTopologyException(EtcdError.MemberNotFound, missing, string.Join(", ", topology.Members));
+        if (missing is not null)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNotFound, missing, string.Join(", ", topology.Members));
+        }
+
+        return topology.Members.Where(m => patterns.Any(p => p.Pattern.IsMatch(m.Name)));
     }
 
     private sealed record KnownTopology(EtcdTopology Given, string Staging, EtcdTopology Resolved);

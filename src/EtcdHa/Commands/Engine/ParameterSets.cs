@@ -17,8 +17,13 @@ internal static class ParameterSets
     /// PowerShell binds both paths in <c>$topology | Backup-EtcdCluster ./a ./b</c> to -Path, and ignores the first path.
     /// </summary>
     public static T BindOnce<T>(this PSCmdlet cmdlet, T value, [CallerMemberName] string parameter = "")
-        => cmdlet.MyInvocation.BoundParameters.ContainsKey(parameter)
-            ? throw MadeByAttribute.Refusal(
-                new EtcdTopologyException(EtcdError.ArgumentUnexpected, LanguagePrimitives.ConvertTo<string>(value), parameter))
-            : value;
+    {
+        if (cmdlet.MyInvocation.BoundParameters.ContainsKey(parameter))
+        {
+            throw MadeByAttribute.Refusal(
+                new EtcdTopologyException(EtcdError.ArgumentUnexpected, LanguagePrimitives.ConvertTo<string>(value), parameter));
+        }
+
+        return value;
+    }
 }

@@ -72,7 +72,6 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 
     private readonly List<FleetCluster> _clusters = [];
     private SshConnectionLease? _connections;
-    private SshTargetResolver? _targets;
     private FleetOptions? _options;
 
     /// <summary>
@@ -152,6 +151,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, 256)]
     public int ClusterThrottleLimit { get; set; } = FleetOptions.DefaultThrottleLimit;
 
+    private SshConnectionLease Connections => _connections ?? throw new InvalidOperationException("The cmdlet has not begun.");
+
+    private FleetOptions Options => _options ?? throw new InvalidOperationException("The cmdlet's input has not ended.");
+
     /// <inheritdoc/>
     protected override void BeginProcessing() => _connections = RunspaceConnections.Take();
 
@@ -197,16 +200,18 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     {
         if (_clusters.Count > 0)
         {
-            _targets = new(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
-            await new Fleet(pipeline, Activity, _options!, _connections!, _targets).RunAsync(_clusters, ImportAsync, cancellationToken);
+            var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+            await new Fleet(pipeline, Activity, Options, Connections, targets).RunAsync(
+                _clusters, (cluster, own, connector, token) => ImportAsync(cluster, own, connector, targets, token), cancellationToken);
         }
     }
 
-    private async Task ImportAsync(FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken)
+    private async Task ImportAsync(
+        FleetCluster cluster, IPipeline pipeline, ISshConnector connector, SshTargetResolver targets, CancellationToken cancellationToken)
     {
         string staging = cluster.StagingPath;
         await using var work = new ClusterWork(
-            cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, _targets!);
+            cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
         var importer = new ClusterImporter(work.Context, new EtcdHealthClient(), Refresh)
         {
             SourceCluster = SourceCluster,
@@ -254,7 +259,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         {
             EtcdMember[] inspected = [.. topology.Members.Where(m => found.Certificates.MemberCertificates.ContainsKey(m.Name))];
             await using var imported = new ClusterWork(
-                topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, _targets!);
+                topology, inspected, staging, ThrottleLimit, "Comparing the hosts with the topology", pipeline, connector, targets);
             WarnOfDifferences(pipeline, await new ClusterComparer(imported.Context) { SkipsMembers = true }
                 .CompareAsync(imported.Request(new()), cancellationToken));
         }

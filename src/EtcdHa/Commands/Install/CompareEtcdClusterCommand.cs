@@ -60,7 +60,14 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override void Check(EtcdTopology topology)
-        => TopologyStore.RequireToken(ReadOnlyRule.Refusal(topology) is { } refusal ? throw refusal : topology);
+    {
+        if (ReadOnlyRule.Refusal(topology) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        TopologyStore.RequireToken(topology);
+    }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -82,7 +89,10 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };
         IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(new()), cancellationToken);
         cluster.HasPassed = differences.Count == 0 && !hasFailed;
-        cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
+        if (!Quiet)
+        {
+            cluster.Pipeline.WriteObjects(differences);
+        }
     }
 
     private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;

@@ -295,8 +295,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     {
         // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
         string name = string.Join(',', ClusterName);
-        string? file = (Backup?.Path ?? SnapshotPath) is { Length: > 0 } path ? FilePaths.Existing(this, path, literal: true)[0] : null;
-        file = Directory.Exists(file) ? RestoreTopology.BestBackupIn(file, name, SourceCluster ?? KnownUid()) : file;
+        string? file = FindSnapshot(name);
         if (_request is not null && _request.SnapshotPath != file)
         {
             throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
@@ -319,17 +318,34 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new RestoreProcedure(context, _request!);
+        => new RestoreProcedure(context, _request ?? throw new InvalidOperationException("The cmdlet has received no input."));
 
     private EtcdTopology? GivenTopology => MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
 
     private string DestinationFile => Path.Combine(FilePaths.New(this, Destination ?? CopyName ?? "."), RestoreTopology.FileName);
 
+    // Returns null with -FromMember.
+    private string? FindSnapshot(string clusterName)
+    {
+        string given = Backup?.Path ?? SnapshotPath;
+        if (given.Length == 0)
+        {
+            return null;
+        }
+
+        string path = FilePaths.Existing(this, given, literal: true)[0];
+        return Directory.Exists(path) ? RestoreTopology.BestBackupIn(path, clusterName, SourceCluster ?? KnownUid()) : path;
+    }
+
     private string? KnownUid()
     {
         EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyStore.TryLoad(DestinationFile) : null);
-        return known is null ? null
-            : known.ClusterUid ?? TopologyStore.FindStaged(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
+        if (known is null)
+        {
+            return null;
+        }
+
+        return known.ClusterUid ?? TopologyStore.FindStaged(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
     }
 
     // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.
@@ -339,8 +355,8 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         string path = DestinationFile;
         string staging = FilePaths.New(this, StagingPath ?? Path.Combine(Path.GetDirectoryName(path)!, CommandText.StagingName));
         EtcdTopology? given = GivenTopology;
-        EtcdTopology? existing = (given is null || CopyName is not null) && File.Exists(path)
-            ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
+        bool usesDestination = given is null || CopyName is not null;
+        EtcdTopology? existing = usesDestination && File.Exists(path) ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
         if (CopyName is not null)
         {
             EtcdTopology source = given ?? RestoreTopology.SavedWith(request.SnapshotPath!, WriteWarning);

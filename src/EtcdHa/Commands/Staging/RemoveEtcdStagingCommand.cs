@@ -80,9 +80,6 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        string effect = All ? "Remove configurations, certificates, private keys and safety snapshots"
-            : KeepCaKey ? "Remove the members' private keys and the safety snapshots"
-            : "Remove all private keys (including the CA key) and the safety snapshots";
         foreach ((string path, string given) in _folders)
         {
             this.Attempt(given, () =>
@@ -90,12 +87,24 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
                 // Without an error, a user who mistyped the path would believe that the keys had been removed.
                 FilePaths.Existing(this, given, literal: true);
                 var folder = new StagingFolder(path);
-                if (this.ConfirmChange(path, $"{effect}. The folder has {folder.DescribeSecrets()}"))
+                if (this.ConfirmChange(path, $"{DescribeEffect()}. The folder has {folder.DescribeSecrets()}"))
                 {
                     Remove(folder);
                 }
             });
         }
+    }
+
+    private string DescribeEffect()
+    {
+        if (All)
+        {
+            return "Remove configurations, certificates, private keys and safety snapshots";
+        }
+
+        return KeepCaKey
+            ? "Remove the members' private keys and the safety snapshots"
+            : "Remove all private keys (including the CA key) and the safety snapshots";
     }
 
     private void Remove(StagingFolder folder)
@@ -106,7 +115,10 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
             WriteVerbose($"{file}: {EtcdChange.Removed}");
         }
 
-        WriteObject(PassThru ? removed : [], enumerateCollection: true);
+        if (PassThru)
+        {
+            WriteObject(removed, enumerateCollection: true);
+        }
     }
 
     private IReadOnlyList<string> RemoveAll(StagingFolder folder)

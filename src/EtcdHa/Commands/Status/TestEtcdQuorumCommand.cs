@@ -48,15 +48,25 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        Disruption[] disruptions = Action == EtcdQuorumAction.Add ? [new(Action, [])]
-            : Member is null ? [.. cluster.Members.Select(m => new Disruption(Action, m))]
-            : [new(Action, cluster.Members)];
-        disruptions = await Task.WhenAll(
-            disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
+        Disruption[] disruptions = await Task.WhenAll(
+            DisruptionsOf(cluster.Members).Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         cluster.HasPassed = decisions.All(d => d.IsAllowed);
-        cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
+        if (!Quiet)
+        {
+            cluster.Pipeline.WriteObjects(decisions);
+        }
     }
 
     private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+
+    private Disruption[] DisruptionsOf(IReadOnlyList<EtcdMember> members)
+    {
+        if (Action == EtcdQuorumAction.Add)
+        {
+            return [new(Action, [])];
+        }
+
+        return Member is null ? [.. members.Select(member => new Disruption(Action, member))] : [new(Action, members)];
+    }
 }

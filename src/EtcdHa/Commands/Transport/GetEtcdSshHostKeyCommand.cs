@@ -78,12 +78,17 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
         if (ParameterSetName == OfCluster)
         {
             EtcdTopology topology = Topology;
-            _hosts.AddRange(topology.Members
-                .Select(m => (m.Name, (Func<SshTargetResolver, ResolvedSshTarget>)(r => r.Resolve(m, topology)))));
+            foreach (EtcdMember member in topology.Members)
+            {
+                _hosts.Add((member.Name, resolver => resolver.Resolve(member, topology)));
+            }
         }
         else
         {
-            _hosts.AddRange(SshTarget.Select(t => (t.ToString(), (Func<SshTargetResolver, ResolvedSshTarget>)(r => r.Resolve(t)))));
+            foreach (EtcdSshTarget target in SshTarget)
+            {
+                _hosts.Add((target.ToString(), resolver => resolver.Resolve(target)));
+            }
         }
     }
 

@@ -192,10 +192,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
         }
     }
 
-    private string? Config() =>
-        ConfigFile is null ? null
-        : ConfigFile.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none"
-        : FilePaths.New(this, ConfigFile);
+    private string? Config()
+        => "none".Equals(ConfigFile, StringComparison.OrdinalIgnoreCase) ? "none" : FilePaths.NewOrNull(this, ConfigFile);
 
     /// <inheritdoc/>
     protected override void ProcessRecord()

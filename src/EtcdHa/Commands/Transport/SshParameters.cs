@@ -20,10 +20,22 @@ internal static class SshParameters
     /// are returned unchanged.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
-    public static string? Agent(PSCmdlet cmdlet, string? agent) =>
-        agent is null || agent is "SSH_AUTH_SOCK" || agent.StartsWith('$') || agent.StartsWith(@"\\.\", StringComparison.Ordinal) ? agent
-        : agent.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none"
-        : FilePaths.New(cmdlet, agent);
+    public static string? Agent(PSCmdlet cmdlet, string? agent)
+    {
+        if (agent is null)
+        {
+            return null;
+        }
+
+        bool isVariable = agent is "SSH_AUTH_SOCK" || agent.StartsWith('$');
+        bool isPipe = agent.StartsWith(@"\\.\", StringComparison.Ordinal);
+        if (isVariable || isPipe)
+        {
+            return agent;
+        }
+
+        return agent.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none" : FilePaths.New(cmdlet, agent);
+    }
 
     /// <summary>
     /// Makes the paths absolute. A path that starts with ~/ is kept, so that it refers to the home of whoever connects later.
@@ -49,8 +61,18 @@ internal static class SshParameters
 
     /// <summary>Returns the user name to log in with. If both a user name and a credential are given, they must match.</summary>
     /// <exception cref="EtcdTopologyException"><c>SshCredentialMismatch</c>.</exception>
-    public static string? UserName(string? userName, PSCredential? credential) =>
-        credential is null ? userName
-        : userName is null || userName == credential.UserName ? credential.UserName
-        : throw new EtcdTopologyException(EtcdError.SshCredentialMismatch, userName, credential.UserName);
+    public static string? UserName(string? userName, PSCredential? credential)
+    {
+        if (credential is null)
+        {
+            return userName;
+        }
+
+        if (userName is not null && userName != credential.UserName)
+        {
+            throw new EtcdTopologyException(EtcdError.SshCredentialMismatch, userName, credential.UserName);
+        }
+
+        return credential.UserName;
+    }
 }

@@ -30,11 +30,10 @@ internal sealed class Fleet(
     public async Task<int> RunAsync(IReadOnlyList<FleetCluster> clusters, Work work, CancellationToken cancellationToken)
     {
         // All clusters open their connections with one connector, so that the user enters each key passphrase only once.
-        ISshConnector opener = null!;
-        using SshConnectionPool? jumpHosts = clusters.Count > MostClustersKeptConnected ? new(keepsIdle: false) : null;
-        ISshConnector shared = jumpHosts is null
-            ? connections.CreateConnector(hops => opener = SshParameters.Connector(pipeline, hops))
-            : jumpHosts.CreateConnector(hops => opener = SshParameters.Connector(pipeline, hops));
+        ISshConnector? opener = null;
+        bool keepsConnections = clusters.Count <= MostClustersKeptConnected;
+        using SshConnectionPool? jumpHosts = keepsConnections ? null : new(keepsIdle: false);
+        ISshConnector shared = jumpHosts is null ? connections.CreateConnector(CreateOpener) : jumpHosts.CreateConnector(CreateOpener);
         if (clusters is [{ } only])
         {
             await work(only, pipeline, shared, cancellationToken);
@@ -80,14 +79,22 @@ internal sealed class Fleet(
         output.Complete();
         return _incomplete;
 
+        ISshConnector CreateOpener(ISshConnector hops)
+        {
+            opener = SshParameters.Connector(pipeline, hops);
+            return opener;
+        }
+
+        ISshConnector SharedOpener() => opener ?? throw new InvalidOperationException("The shared connector has no opener.");
+
         async Task RunOneAsync(int index, FleetSchedule.Turn turn)
         {
             using HostProgress.Child bar = progress.Start(turn.Name);
             var own = new ClusterPipeline(pipeline, _schedule, turn, output, index, bar, cancellationToken);
             try
             {
-                using SshConnectionPool? pool = clusters.Count > MostClustersKeptConnected ? new() : null;
-                await work(clusters[index], own, pool?.CreateConnector(_ => opener) ?? shared, cancellationToken);
+                using SshConnectionPool? pool = keepsConnections ? null : new();
+                await work(clusters[index], own, pool?.CreateConnector(_ => SharedOpener()) ?? shared, cancellationToken);
             }
             catch (ClusterSkippedException)
             {

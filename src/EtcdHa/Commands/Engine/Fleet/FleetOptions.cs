@@ -15,6 +15,8 @@ internal sealed record FleetOptions(int ThrottleLimit, int FailureLimit, bool Ch
         object? action = cmdlet.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction")
             ?? cmdlet.GetVariableValue("ErrorActionPreference");
         bool stops = LanguagePrimitives.TryConvertTo(action, out ActionPreference preference) && preference == ActionPreference.Stop;
-        return new(throttleLimit, stops ? 1 : failureLimit ?? (changesClusters ? 1 : int.MaxValue), changesClusters, stops);
+        int defaultLimit = changesClusters ? 1 : int.MaxValue;
+        int limit = stops ? 1 : failureLimit ?? defaultLimit;
+        return new(throttleLimit, limit, changesClusters, stops);
     }
 }

@@ -19,7 +19,9 @@ internal sealed class FleetOutput(IPipeline pipeline, int clusters, bool stopsOn
     {
         lock (_lock)
         {
-            (_results[cluster] ??= []).Add(write);
+            List<Action> writes = _results[cluster] ?? [];
+            writes.Add(write);
+            _results[cluster] = writes;
         }
     }
 
@@ -47,10 +49,15 @@ internal sealed class FleetOutput(IPipeline pipeline, int clusters, bool stopsOn
         lock (_lock)
         {
             _ended[cluster] = true;
-            for (; !holdsResults && _next < clusters && _ended[_next]; _next++)
+            while (!holdsResults && _next < clusters && _ended[_next])
             {
-                _results[_next]?.ForEach(write => write());
+                foreach (Action write in _results[_next] ?? [])
+                {
+                    write();
+                }
+
                 _results[_next] = null;
+                _next++;
             }
         }
     }

@@ -24,7 +24,8 @@ internal static class FleetResources
         EtcdTopology topology = cluster.Topology;
 
         // Ignore case, as host names and the file systems of Windows and macOS do. A false match only makes a cluster wait.
-        HashSet<string> resources = new(StringComparer.OrdinalIgnoreCase), addresses = new(StringComparer.OrdinalIgnoreCase);
+        HashSet<string> resources = new(StringComparer.OrdinalIgnoreCase);
+        HashSet<string> addresses = new(StringComparer.OrdinalIgnoreCase);
         if (!isChanged)
         {
             // A command that changes nothing takes no locks.
@@ -35,7 +36,10 @@ internal static class FleetResources
         foreach (EtcdMember member in topology.Members)
         {
             ResolvedSshTarget? target = TryResolve(() => targets.Resolve(member, topology));
-            resources.UnionWith(target is null ? [] : [Endpoint(target)]);
+            if (target is not null)
+            {
+                resources.Add(Endpoint(target));
+            }
 
             // Two topologies can reach one host under different SSH names. The member's address reveals that. The address is weaker
             // evidence, because separate networks reuse addresses, so a shared address does not delay the inspection.

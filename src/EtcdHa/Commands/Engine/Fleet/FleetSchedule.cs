@@ -28,8 +28,13 @@ internal sealed class FleetSchedule(FleetOptions options)
         () => IsHalted || (_active.Count < options.ThrottleLimit && !_active.Exists(other => other.Resources.Overlaps(turn.Resources))),
         () =>
         {
-            _active.AddRange(IsHalted ? [] : [turn]);
-            return !IsHalted;
+            if (IsHalted)
+            {
+                return false;
+            }
+
+            _active.Add(turn);
+            return true;
         },
         cancellationToken);
 
@@ -43,7 +48,7 @@ internal sealed class FleetSchedule(FleetOptions options)
         }
 
         bool mayAsk = await WaitAsync(
-            () => MustSkip() || (_active.TakeWhile(other => other != turn).All(other => other.HasAsked) && HasRoom()),
+            () => MustSkip() || (_active.TakeWhile(other => other != turn).All(other => other.HasAsked) && HasCapacity()),
             () =>
             {
                 turn.IsChanging = options.ChangesClusters && !IsHalted;
@@ -57,30 +62,37 @@ internal sealed class FleetSchedule(FleetOptions options)
         {
             turn.HasAsked = true;
             turn.IsChanging &= isConfirmed && !IsHalted;
-            return !mayAsk || (isConfirmed && MustSkip()) ? null : isConfirmed;
+            bool isSkipped = !mayAsk || (isConfirmed && MustSkip());
+            return isSkipped ? null : isConfirmed;
         });
 
         bool MustSkip() => options.ChangesClusters && IsHalted;
 
-        bool HasRoom() => _active.Count(other => other.IsChanging) < ParallelChanges
+        bool HasCapacity() => _active.Count(other => other.IsChanging) < ParallelChanges
             && !_active.Exists(other => other.IsChanging && other.Addresses.Overlaps(turn.Addresses));
     }
 
     /// <summary>Counts the cluster toward the failure limit. A cluster counts once.</summary>
     public void Fail(Turn turn) => Update(() =>
     {
-        _failed.AddRange(turn.HasFailed ? [] : [turn.Name]);
-        return turn.HasFailed = true;
+        if (!turn.HasFailed)
+        {
+            _failed.Add(turn.Name);
+            turn.HasFailed = true;
+        }
     });
 
     /// <summary>Frees the cluster's place.</summary>
     /// <param name="ended">Runs before any waiting cluster continues.</param>
     public void End(Turn turn, Action ended) => Update(() =>
     {
-        _successfulChanges += turn is { IsChanging: true, HasFailed: false } ? 1 : 0;
+        if (turn is { IsChanging: true, HasFailed: false })
+        {
+            _successfulChanges++;
+        }
+
         _active.Remove(turn);
         ended();
-        return true;
     });
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -104,6 +116,12 @@ internal sealed class FleetSchedule(FleetOptions options)
             await changed.WaitAsync(cancellationToken);
         }
     }
+
+    private void Update(Action change) => Update(() =>
+    {
+        change();
+        return true;
+    });
 
     private T Update<T>(Func<T> change) => Locked(() =>
     {
