@@ -176,7 +176,8 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member
     /// still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.
     /// </summary>
-    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup), Parameter(ParameterSetName = RestoreMember)]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup)]
+    [Parameter(ParameterSetName = RestoreMember)]
     [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
     [Parameter(Mandatory = true, ParameterSetName = CopySnapshot)]
     [Parameter(Mandatory = true, ParameterSetName = CopyBackup)]
@@ -203,8 +204,10 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// <summary>
     /// The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.
     /// </summary>
-    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup), Parameter(ParameterSetName = RestoreMember)]
-    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup), Parameter(ParameterSetName = RollbackMember)]
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup)]
+    [Parameter(ParameterSetName = RestoreMember)]
+    [Parameter(ParameterSetName = RollbackSnapshot), Parameter(ParameterSetName = RollbackBackup)]
+    [Parameter(ParameterSetName = RollbackMember)]
     [Parameter(ParameterSetName = SurvivorMember)]
     [Parameter(ParameterSetName = RebuildSnapshot), Parameter(ParameterSetName = RebuildBackup)]
     [ValidateNotNullOrEmpty]
