@@ -4,7 +4,6 @@ using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Staging;
