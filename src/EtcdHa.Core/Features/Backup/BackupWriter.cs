@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Staging;
 
