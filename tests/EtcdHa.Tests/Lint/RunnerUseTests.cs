@@ -1,20 +1,36 @@
-using System.Text.RegularExpressions;
-using EtcdHa.Tests.Engine;
+using ArchUnitNET.Domain;
+using ArchUnitNET.Domain.Extensions;
+using ArchUnitNET.xUnitV3;
+using static ArchUnitNET.Fluent.ArchRuleDefinition;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>Searches the source of the cmdlets for ways around the runner. <c>PhaseLoopTests</c> checks the core.</summary>
-public sealed partial class RunnerUseTests
+/// <summary>No cmdlet has a way around the runner. <c>PhaseLoopTests</c> checks the core.</summary>
+public sealed class RunnerUseTests
 {
-    private static readonly (string Name, string Text)[] Commands =
-    [
-        .. Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src/EtcdHa/Commands"), "*.cs", SearchOption.AllDirectories)
-            .Select(file => (Path.GetFileNameWithoutExtension(file), File.ReadAllText(file))),
-    ];
+    private static IEnumerable<IType> Commands => CompiledCode.TypesIn("EtcdHa.Commands");
 
-    [Fact]
-    public void No_cmdlet_refers_to_the_quorum_guard_or_a_lock()
-        => Assert.Empty(Commands.Where(file => GuardOrLock().IsMatch(file.Text)).Select(file => file.Name));
+    [Theory]
+    [InlineData("QuorumGuard")]
+    [InlineData("StagingLock")]
+    [InlineData("ClusterLock")]
+    public void No_cmdlet_uses_the_quorum_guard_or_a_lock(string name)
+    {
+        IEnumerable<IType> forbidden = Types().That().HaveNameContaining(name).GetObjects(CompiledCode.Model);
+
+        Assert.NotEmpty(forbidden);
+        Types().That().Are(Commands).Should().NotDependOnAny(forbidden).Check(CompiledCode.Model);
+        Assert.Empty(Commands.Callers(method => method.BareName().Contains(name, StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("AcquireLockAsync")]
+    [InlineData("LockAsync")]
+    public void Only_the_core_takes_a_lock(string methodName)
+    {
+        Assert.NotEmpty(CompiledCode.TypesIn("EtcdHa.Core").Callers(method => method.BareName() == methodName));
+        Assert.Empty(Commands.Callers(method => method.BareName() == methodName));
+    }
 
     [Fact]
     public void Every_cmdlet_that_declares_a_change_creates_a_procedure()
@@ -22,12 +38,14 @@ public sealed partial class RunnerUseTests
         // These pass the cluster guard, but change none of a member's files.
         string[] others = ["GetEtcdPlanCommand", "MoveEtcdLeaderCommand", "UnlockEtcdHostCommand"];
 
-        Assert.Equal(
-            others,
-            Commands.Where(file => file.Text.Contains("override ChangeRequest", StringComparison.Ordinal)
-                && !file.Text.Contains("override Procedure Create(", StringComparison.Ordinal)).Select(file => file.Name).Order());
+        IEnumerable<string> withoutProcedure =
+            from cmdlet in Commands.OfType<Class>()
+            where cmdlet.IsSealed == true && Overrides(cmdlet, "ChangeOf") && !Overrides(cmdlet, "Create")
+            select cmdlet.Name;
+
+        Assert.Equal(others, withoutProcedure.Order(StringComparer.Ordinal));
     }
 
-    [GeneratedRegex(@"QuorumGuard|StagingLock|ClusterLock|AcquireLockAsync|\.LockAsync", RegexOptions.None, 1000)]
-    private static partial Regex GuardOrLock();
+    private static bool Overrides(IType type, string methodName)
+        => type.GetMethodMembers().Any(method => method.IsVirtual && method.BareName() == methodName);
 }

@@ -3,19 +3,10 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>Only RemoteShell sends commands to a host, and no value is quoted for the shell by hand.</summary>
+/// <summary>Searches the shell scripts in the strings of the core.</summary>
 public sealed partial class ShellTextTests
 {
     private static readonly string Core = Path.Combine(BuiltModule.Root, "src/EtcdHa.Core");
-
-    [Fact]
-    public void Only_RemoteShell_calls_the_transport() => Assert.Equal(
-        ["Transport/Shell/RemoteShell.cs"],
-        Sources(Core).Where(file => !file.StartsWith("Transport/Ssh/", StringComparison.Ordinal) && TransportUse().IsMatch(File.ReadAllText(Path.Combine(Core, file)))));
-
-    [Fact]
-    public void No_source_of_the_core_mentions_ProcessStartInfo() => Assert.DoesNotContain(
-        Sources(Core), file => File.ReadAllText(Path.Combine(Core, file)).Contains("ProcessStartInfo", StringComparison.Ordinal));
 
     // A value between hand-written quotes would have to be escaped by hand. Upper-case constants and exit codes are safe. The excluded
     // files build messages and PowerShell commands, not shell text.
@@ -47,9 +38,6 @@ public sealed partial class ShellTextTests
 
     [GeneratedRegex("""(?:printf|echo) ['"]([a-z-]+)\|""")]
     private static partial Regex RowName();
-
-    [GeneratedRegex(@"\btransport\.ExecuteAsync\(")]
-    private static partial Regex TransportUse();
 
     [GeneratedRegex(@"(?<![$\w])'\{\{?[a-z][A-Za-z_.]*\}\}?'")]
     private static partial Regex HandQuoted();

@@ -36,14 +36,6 @@ public sealed partial class TypedDecisionTests
     public void Only_the_listed_code_searches_a_variable_that_is_named_like_a_message() => Assert.Empty(
         Sources.SelectMany(source => TextRead().Matches(source.Text).Select(match => $"{source.File}: {match.Value}")).Except(Allowed.Keys));
 
-    // This rule does not depend on names, so it also finds a search in etcd's log.
-    [Fact]
-    public void Only_the_listed_files_of_the_diagnosis_and_the_guards_search_in_a_string() => Assert.Equal(
-        ["EtcdHa.Core/Cluster/Diagnosis/AccessFindings.cs"], // etcd's gRPC errors
-        from source in Sources
-        where source.File.Split('/') is [_, "Cluster", "Diagnosis" or "Quorum" or "Safety", ..] && StringSearch().IsMatch(source.Text)
-        select source.File);
-
     [Fact]
     public void Every_error_whose_class_gives_no_category_has_one_in_the_table() => Assert.Equal(
         Sources.SelectMany(source => FileError().Matches(source.Text)).SelectMany(match => match.Groups["id"].Captures).Select(id => id.Value).Distinct().Order(StringComparer.Ordinal),
@@ -54,9 +46,6 @@ public sealed partial class TypedDecisionTests
         @"(?:\w+\.(?:Reason|Finding|Action|Message|RecommendedAction|ErrorId|FullyQualifiedErrorId|Error|Warning|Remedy)|\b(?:reason|finding|message|errorId))"
         + @"(?:\.(?:Contains|StartsWith|EndsWith|IndexOf|Split)\(|(?<![Ee]rrorId)\s(?:==|!=|is)\s[^;,)?\n]*?"")")]
     private static partial Regex TextRead();
-
-    [GeneratedRegex(@"\.(?:Contains|StartsWith|EndsWith|IndexOf)\((?!')[^;()]*StringComparison")]
-    private static partial Regex StringSearch();
 
     // Also matches a method that returns such an exception with a target-typed new(…).
     [GeneratedRegex(@"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*?EtcdError\.(?<id>\w+)(?:\s*:\s*EtcdError\.(?<id>\w+))?", RegexOptions.ExplicitCapture)]

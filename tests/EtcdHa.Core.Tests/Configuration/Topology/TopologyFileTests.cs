@@ -1,5 +1,4 @@
 using System.Text.Json;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using FsCheck;
 using FsCheck.Fluent;
@@ -218,26 +217,6 @@ public sealed class TopologyFileTests
     }
 
     [Fact]
-    public void The_schema_lists_and_describes_every_field_of_the_reader()
-    {
-        using var schema = JsonDocument.Parse(TopologyFile.Schema);
-        JsonElement root = schema.RootElement;
-        JsonElement definitions = root.GetProperty("$defs");
-
-        AssertFields(TopologyFileFields.Topology, root);
-        AssertFields(TopologyFileFields.Member, definitions.GetProperty("member"));
-        AssertFields(TopologyFileFields.NameValue, definitions.GetProperty("nameValue"));
-        AssertFields(KubeletFields.Names, definitions.GetProperty("kubelet"));
-        AssertFields(EnvironmentFields.Variable, definitions.GetProperty("variable"));
-        AssertFields(TopologyFileFields.Ssh, definitions.GetProperty("ssh"));
-        AssertFields(TopologyFileFields.SshTarget, definitions.GetProperty("sshTarget"));
-        Assert.Equal(KeyAlgorithmNames.All, Values(root.GetProperty("properties").GetProperty("encryptionAlgorithm")));
-        Assert.Equal(KubeadmApiVersions.All, Values(root.GetProperty("properties").GetProperty("kubeadmApiVersion")));
-        Assert.Equal(Enum.GetNames<EtcdSudoMode>(), Values(definitions.GetProperty("ssh").GetProperty("properties").GetProperty("sudoMode")));
-        Assert.Equal(Enum.GetNames<EtcdHostKeyPolicy>(), Values(definitions.GetProperty("ssh").GetProperty("properties").GetProperty("hostKeyPolicy")));
-    }
-
-    [Fact]
     public void The_API_version_is_written_only_if_it_is_not_the_default()
     {
         EtcdTopology chosen = TopologyRules.Validate(Samples.Guide("v1.20.2")).Topology;
@@ -264,21 +243,6 @@ public sealed class TopologyFileTests
         Assert.Equal(errorId, error.ErrorId);
         Assert.NotNull(error.Line);
     }
-
-    private static void AssertFields(string[] fields, JsonElement mapping)
-    {
-        JsonElement properties = mapping.GetProperty("properties");
-        Assert.Equal(fields.Order(StringComparer.Ordinal), properties.EnumerateObject().Select(p => p.Name).Order(StringComparer.Ordinal));
-        Assert.False(mapping.GetProperty("additionalProperties").GetBoolean());
-
-        // The fields of a member's SSH target refer to the topology's SSH fields, which have the descriptions.
-        Assert.All(properties.EnumerateObject(), p => Assert.True(
-            p.Value.TryGetProperty("description", out JsonElement text) ? text.GetString()!.Length > 0
-                : p.Value.GetProperty("$ref").GetString() == "#/$defs/ssh/properties/" + p.Name,
-            p.Name));
-    }
-
-    private static IEnumerable<string?> Values(JsonElement property) => property.GetProperty("enum").EnumerateArray().Select(v => v.GetString());
 
     private static string Json(EtcdTopology topology) => JsonSerializer.Serialize(topology);
 

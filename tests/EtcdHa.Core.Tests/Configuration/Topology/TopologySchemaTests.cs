@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
+using Json.Schema;
+
+namespace EtcdHa.Core.Tests.Configuration.Topology;
+
+/// <summary>etcd-topology.schema.json agrees with the code that reads and writes a topology file.</summary>
+public sealed class TopologySchemaTests
+{
+    private readonly JsonSchema _schema = JsonSchema.FromText(TopologyFile.Schema);
+
+    [Fact]
+    public void The_schema_is_a_valid_JSON_Schema()
+        => Assert.True(MetaSchemas.Draft202012.Evaluate(JsonNode.Parse(TopologyFile.Schema)).IsValid);
+
+    [Fact]
+    public void The_schema_accepts_a_written_topology() => Assert.True(IsValid(TopologyFile.Write(Samples.Page())));
+
+    [Theory]
+    [InlineData("dataDri: /data")]
+    [InlineData("dataDir: data")]
+    [InlineData("clientPort: '2379'")]
+    [InlineData("ssh: {sudoMode: sudo}")]
+    public void The_schema_rejects_an_unknown_field_or_an_invalid_value(string line)
+        => Assert.False(IsValid($"{TopologyFile.Write(Samples.Page())}{line}\n"));
+
+    [Fact]
+    public void The_schema_lists_and_describes_every_field_of_the_reader()
+    {
+        AssertFields(TopologyFileFields.Topology, _schema);
+        AssertFields(TopologyFileFields.Member, Definition("member"));
+        AssertFields(TopologyFileFields.NameValue, Definition("nameValue"));
+        AssertFields(KubeletFields.Names, Definition("kubelet"));
+        AssertFields(EnvironmentFields.Variable, Definition("variable"));
+        AssertFields(TopologyFileFields.Ssh, Definition("ssh"));
+        AssertFields(TopologyFileFields.SshTarget, Definition("sshTarget"));
+    }
+
+    [Fact]
+    public void The_schema_lists_every_value_that_the_reader_accepts_for_an_enumeration()
+    {
+        Assert.Equal(KeyAlgorithmNames.All, Values(_schema, "encryptionAlgorithm"));
+        Assert.Equal(KubeadmApiVersions.All, Values(_schema, "kubeadmApiVersion"));
+        Assert.Equal(Enum.GetNames<EtcdSudoMode>(), Values(Definition("ssh"), "sudoMode"));
+        Assert.Equal(Enum.GetNames<EtcdHostKeyPolicy>(), Values(Definition("ssh"), "hostKeyPolicy"));
+    }
+
+    private static void AssertFields(string[] expected, JsonSchema mapping)
+    {
+        IReadOnlyDictionary<string, JsonSchema> fields = mapping.GetProperties()!;
+        Assert.Equal(expected.Order(StringComparer.Ordinal), fields.Keys.Order(StringComparer.Ordinal));
+        Assert.False(mapping.GetAdditionalProperties()?.BoolValue);
+
+        // The fields of a member's SSH target refer to the topology's SSH fields, which have the descriptions.
+        Assert.All(
+            fields.Where(field => string.IsNullOrEmpty(field.Value.GetDescription())),
+            field => Assert.Equal($"#/$defs/ssh/properties/{field.Key}", field.Value.GetRef()?.OriginalString));
+    }
+
+    private static IEnumerable<string> Values(JsonSchema mapping, string field)
+        => mapping.GetProperties()![field].GetEnum()!.Select(value => value!.GetValue<string>());
+
+    private JsonSchema Definition(string name) => _schema.GetDefs()![name];
+
+    private bool IsValid(string yaml) => _schema.Evaluate(YamlJson.Read(YamlTree.Parse(yaml))).IsValid;
+}

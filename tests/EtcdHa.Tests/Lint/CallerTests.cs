@@ -1,0 +1,49 @@
+using ArchUnitNET.Domain;
+
+namespace EtcdHa.Tests.Lint;
+
+/// <summary>Some methods may be called only by the listed classes of the core.</summary>
+public sealed class CallerTests
+{
+    // Most of these calls are in async methods and async lambdas, so the test also fails if CompiledCode stops seeing such code.
+    [Fact]
+    public void Only_Poll_and_the_listed_classes_call_Task_Delay()
+    {
+        // The transport retries faults with its own back-off. The other classes pause once, or for the duration of one request.
+        string[] callers = CompiledCode.TypesIn("EtcdHa.Core").Except(CompiledCode.TypesIn("EtcdHa.Core.Transport"))
+            .Callers(method => method.DeclaringType.Name == nameof(Task) && method.BareName() == nameof(Task.Delay));
+
+        Assert.Equal(["ClusterMeasurement", "ClusterObserver", "Defragmentation", "EtcdHealthClient", "Poll"], callers);
+    }
+
+    [Fact]
+    public void Only_RemoteShell_sends_a_command_through_the_transport()
+    {
+        string[] callers = CompiledCode.TypesIn("EtcdHa.Core").Except(CompiledCode.TypesIn("EtcdHa.Core.Transport.Ssh"))
+            .Callers(method => IsTransport(method.DeclaringType) && method.BareName() == "ExecuteAsync");
+
+        Assert.Equal(["RemoteShell"], callers);
+    }
+
+    // Unlike TypedDecisionTests, this rule does not depend on the names of variables, so it also finds a search in etcd's log.
+    [Fact]
+    public void In_the_diagnosis_and_the_guards_only_AccessFindings_searches_in_a_string()
+    {
+        string[] folders = ["Diagnosis", "Quorum", "Safety"];
+
+        string[] callers = folders.SelectMany(folder => CompiledCode.TypesIn($"EtcdHa.Core.Cluster.{folder}")).Callers(IsStringSearch);
+
+        // It reads etcd's gRPC errors.
+        Assert.Equal(["AccessFindings"], callers);
+    }
+
+    private static bool IsTransport(IType type) => type.ImplementedInterfaces.Append(type).Any(each => each.Name == "ISshTransport");
+
+    private static bool IsStringSearch(MethodMember method)
+    {
+        bool isSearch = method.BareName() is "Contains" or "StartsWith" or "EndsWith" or "IndexOf";
+        bool comparesText = method.Name.Contains(nameof(StringComparison), StringComparison.Ordinal);
+        bool isForOneCharacter = method.Name.Contains("(System.Char,", StringComparison.Ordinal);
+        return isSearch && comparesText && !isForOneCharacter;
+    }
+}
